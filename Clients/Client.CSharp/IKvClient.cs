@@ -62,6 +62,39 @@ public interface IKvClient
     /// empty.</summary>
     Task<long> DeletePrefixAsync(string prefix, CancellationToken cancellationToken = default);
 
+    /// <summary>Lists the revisions that have changed keys with a prefix, newest first. It needs
+    /// Kv.</summary>
+    IAsyncEnumerable<KvChangeSet> GetChangesAsync(
+        string prefix, CancellationToken cancellationToken = default);
+
+    /// <summary>Makes these the only keys with a prefix, in one revision, and returns the changes. The names
+    /// do not include the prefix. Keys with a lease stay as they are.</summary>
+    Task<IReadOnlyList<KvChange>> SyncPrefixAsync(
+        string prefix, IReadOnlyDictionary<string, KvValue> values, KvChangeOptions? options = null,
+        CancellationToken cancellationToken = default);
+
+    /// <summary>Copies the keys with a prefix, in one revision, and returns the changes.</summary>
+    Task<IReadOnlyList<KvChange>> CopyPrefixAsync(
+        string source, string destination, KvChangeOptions? options = null,
+        CancellationToken cancellationToken = default);
+
+    /// <summary>Moves the keys with a prefix, in one revision, and returns the changes.</summary>
+    Task<IReadOnlyList<KvChange>> RenamePrefixAsync(
+        string source, string destination, KvChangeOptions? options = null,
+        CancellationToken cancellationToken = default);
+
+    /// <summary>Brings the keys with a prefix back to an earlier revision, as one new revision, and returns
+    /// the changes.</summary>
+    Task<IReadOnlyList<KvChange>> RestorePrefixAsync(
+        string prefix, long revision, KvChangeOptions? options = null,
+        CancellationToken cancellationToken = default);
+
+    /// <summary>Reverts a whole revision as one new revision, and returns the changes. It throws
+    /// <see cref="KvConflictException"/> if any of its keys has changed since.</summary>
+    Task<IReadOnlyList<KvChange>> UndoAsync(
+        KvChangeSet change, KvChangeOptions? options = null,
+        CancellationToken cancellationToken = default);
+
     /// <summary>Starts to build a transaction.</summary>
     KvTransaction Transaction();
 
@@ -137,7 +170,6 @@ public interface IKvClient
     /// a claim is never the leader.</summary>
     Task<KvEntry?> GetLeaderAsync(string name, CancellationToken cancellationToken = default);
 
-    /// <summary>Returns an election's leader now and whenever it changes; null while there is none. It may skip a brief
-    /// leadership.</summary>
+    /// <summary>Returns an election's leader now and whenever it changes; null while there is none.</summary>
     IAsyncEnumerable<KvEntry?> WatchLeaderAsync(string name, CancellationToken cancellationToken = default);
 }

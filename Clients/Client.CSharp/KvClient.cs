@@ -58,7 +58,7 @@ public sealed class KvClient : IKvClient, IAsyncDisposable, IDisposable
     /// <inheritdoc/>
     public async IAsyncEnumerable<KvEntry> ListAsync(string prefix, [EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
-        var pager = new RangePager(Core, Ranges.OfPrefix(Ranges.Encode(prefix)));
+        var pager = new RangePager(Core, KeyBytes.PrefixRange(Ranges.Encode(prefix)));
         while (await pager.NextAsync(cancellationToken).ConfigureAwait(false) is { } page)
         {
             foreach (var row in page)
@@ -70,7 +70,7 @@ public sealed class KvClient : IKvClient, IAsyncDisposable, IDisposable
 
     /// <inheritdoc/>
     public Task<KvSnapshot> GetAllAsync(string prefix, CancellationToken cancellationToken = default) =>
-        LoadAsync(Ranges.OfPrefix(Ranges.Encode(prefix)), cancellationToken);
+        LoadAsync(KeyBytes.PrefixRange(Ranges.Encode(prefix)), cancellationToken);
 
     /// <inheritdoc/>
     public Task<KvEntry?> GetAtRevisionAsync(
@@ -86,7 +86,7 @@ public sealed class KvClient : IKvClient, IAsyncDisposable, IDisposable
     {
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(revision);
         return LoadAsync(
-            Ranges.OfPrefix(Ranges.Encode(prefix)) with { Revision = revision }, cancellationToken);
+            KeyBytes.PrefixRange(Ranges.Encode(prefix)) with { Revision = revision }, cancellationToken);
     }
 
     /// <inheritdoc/>
@@ -149,12 +149,47 @@ public sealed class KvClient : IKvClient, IAsyncDisposable, IDisposable
     }
 
     /// <inheritdoc/>
+    public IAsyncEnumerable<KvChangeSet> GetChangesAsync(
+        string prefix, CancellationToken cancellationToken = default) =>
+        PrefixChanges.ListAsync(Core, prefix, cancellationToken);
+
+    /// <inheritdoc/>
+    public Task<IReadOnlyList<KvChange>> SyncPrefixAsync(
+        string prefix, IReadOnlyDictionary<string, KvValue> values, KvChangeOptions? options = null,
+        CancellationToken cancellationToken = default) =>
+        new PrefixChanges(Core, options, cancellationToken).SyncAsync(prefix, values);
+
+    /// <inheritdoc/>
+    public Task<IReadOnlyList<KvChange>> CopyPrefixAsync(
+        string source, string destination, KvChangeOptions? options = null,
+        CancellationToken cancellationToken = default) =>
+        new PrefixChanges(Core, options, cancellationToken).TransferAsync(source, destination, isMove: false);
+
+    /// <inheritdoc/>
+    public Task<IReadOnlyList<KvChange>> RenamePrefixAsync(
+        string source, string destination, KvChangeOptions? options = null,
+        CancellationToken cancellationToken = default) =>
+        new PrefixChanges(Core, options, cancellationToken).TransferAsync(source, destination, isMove: true);
+
+    /// <inheritdoc/>
+    public Task<IReadOnlyList<KvChange>> RestorePrefixAsync(
+        string prefix, long revision, KvChangeOptions? options = null,
+        CancellationToken cancellationToken = default) =>
+        new PrefixChanges(Core, options, cancellationToken).RestoreAsync(prefix, revision);
+
+    /// <inheritdoc/>
+    public Task<IReadOnlyList<KvChange>> UndoAsync(
+        KvChangeSet change, KvChangeOptions? options = null,
+        CancellationToken cancellationToken = default) =>
+        new PrefixChanges(Core, options, cancellationToken).UndoAsync(change);
+
+    /// <inheritdoc/>
     public KvTransaction Transaction() => new(Core);
 
     /// <inheritdoc/>
     public IAsyncEnumerable<KvChangeBatch> WatchAsync(
         string prefix, long fromRevision = 0, CancellationToken cancellationToken = default) =>
-        WatchRangeAsync(Ranges.OfPrefix(Ranges.Encode(prefix)), fromRevision, cancellationToken);
+        WatchRangeAsync(KeyBytes.PrefixRange(Ranges.Encode(prefix)), fromRevision, cancellationToken);
 
     /// <inheritdoc/>
     public IAsyncEnumerable<KvChangeBatch> WatchKeyAsync(string key, long fromRevision = 0, CancellationToken cancellationToken = default) =>
@@ -162,7 +197,7 @@ public sealed class KvClient : IKvClient, IAsyncDisposable, IDisposable
 
     /// <inheritdoc/>
     public Task<KvView> OpenViewAsync(string prefix, CancellationToken cancellationToken = default) =>
-        KvView.OpenAsync(Core, Ranges.OfPrefix(Ranges.Encode(prefix)), cancellationToken);
+        KvView.OpenAsync(Core, KeyBytes.PrefixRange(Ranges.Encode(prefix)), cancellationToken);
 
     /// <inheritdoc/>
     public Task<KvLease> GrantLeaseAsync(TimeSpan timeToLive, CancellationToken cancellationToken = default)
@@ -344,13 +379,10 @@ public sealed class KvClient : IKvClient, IAsyncDisposable, IDisposable
     private async IAsyncEnumerable<KvChange> ReadHistoryAsync(
         byte[] key, [EnumeratorCancellation] CancellationToken stop)
     {
-        using var history = new KeyHistory(Core, key, stop);
-        while (await history.NextAsync().ConfigureAwait(false) is { } changes)
+        var history = await ChangeList.ReadHistoryAsync(Core, key, stop).ConfigureAwait(false);
+        foreach (var change in history.SelectMany(KvChange.Of))
         {
-            foreach (var change in changes)
-            {
-                yield return new(change);
-            }
+            yield return change;
         }
     }
 

@@ -45,3 +45,12 @@ public sealed class KvLockLostException(string message, Exception? innerExceptio
     {
     }
 }
+
+/// <summary>A change was not made, because its keys have changed in the meantime, or because its destination
+/// exists. The message names the keys.</summary>
+public sealed class KvConflictException(string message) : KvException(message, StatusCode.FailedPrecondition);
+
+/// <summary>A change with <see cref="KvChangeOptions.IsNonAtomic"/> has failed after its first revision. The
+/// message says how far it got, and the inner exception says why.</summary>
+public sealed class KvPartialChangeException(string message, KvException innerException)
+    : KvException(message, innerException.StatusCode, innerException);

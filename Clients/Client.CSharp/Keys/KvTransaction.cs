@@ -10,6 +10,7 @@ public sealed class KvTransaction
     private readonly List<RequestOp> _then = [];
     private readonly List<RequestOp> _else = [];
     private bool _isElse;
+    private string? _comment;
 
     internal KvTransaction(ClusterClient client) => _commit = (built, stop) => built.RunAsync(client, stop);
 
@@ -45,13 +46,18 @@ public sealed class KvTransaction
     public KvTransaction Delete(string key) => Add(new() { DeleteRange = new() { Key = Ranges.Key(key) } });
 
     /// <summary>Deletes all keys with a prefix, which must not be empty.</summary>
-    public KvTransaction DeletePrefix(string prefix) =>
-        Add(
-            new()
-            {
-                DeleteRange =
-                    new() { Key = Ranges.Key(prefix), RangeEnd = KeyBytes.PrefixEnd(Ranges.Key(prefix)) },
-            });
+    public KvTransaction DeletePrefix(string prefix)
+    {
+        var start = Ranges.Key(prefix);
+        return Add(new() { DeleteRange = new() { Key = start, RangeEnd = KeyBytes.PrefixEnd(start) } });
+    }
+
+    /// <summary>Says why the change is made, in up to 1,000 bytes. The history shows the comment.</summary>
+    public KvTransaction WithComment(string comment)
+    {
+        _comment = comment;
+        return this;
+    }
 
     /// <summary>Runs the transaction. A condition that does not hold is no exception: check
     /// <see cref="KvTransactionResult.Succeeded"/>.</summary>
@@ -61,6 +67,13 @@ public sealed class KvTransaction
     /// <summary>Writes a key that must exist, and keeps its lease.</summary>
     internal KvTransaction Update(string key, KvValue value) =>
         Add(new() { Put = new() { Key = Ranges.Key(key), Value = value.Wire, IgnoreLease = true } });
+
+    /// <summary>Whether a transaction exceeds etcd's default limits, but has the form of a change.</summary>
+    private static bool IsLargeChange(TxnRequest request) =>
+        request is { Success: [_, ..], Failure: [] }
+        && request.Success.All(one => one.Range is null)
+        && (Math.Max(request.Success.Length, request.Compare.Length) > ChangeCall.OperationsDefault
+            || request.CountWrittenBytes() > 1 << 20);
 
     private async Task<KvTransactionResult> RunAsync(ClusterClient client, CancellationToken stop)
     {
@@ -73,7 +86,11 @@ public sealed class KvTransaction
             request.Success = [new() { Range = new() { Key = first.Key, CountOnly = true } }];
         }
 
-        var response = await client.SendAsync(request, stop).ConfigureAwait(false);
+        var call = new Call(stop) { Comment = _comment };
+        var sending = IsLargeChange(request)
+            ? ChangeCall.SendAsync(client, new() { Txn = request }, call)
+            : client.SendAsync(request, call);
+        var response = await sending.ConfigureAwait(false);
         var reads = response.Responses.Take(response.Succeeded ? counts.Then : counts.Else)
             .Select(one => one.Range);
         return new(

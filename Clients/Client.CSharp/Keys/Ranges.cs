@@ -22,9 +22,6 @@ internal static class Ranges
         return Encode(key);
     }
 
-    public static RangeRequest OfPrefix(byte[] prefix) =>
-        new() { Key = KeyBytes.PrefixStart(prefix), RangeEnd = KeyBytes.PrefixEnd(prefix) };
-
     public static WatchCreateRequest ToWatch(this RangeRequest keys, long fromRevision = 0) =>
         new() { Key = keys.Key, RangeEnd = keys.RangeEnd, StartRevision = fromRevision };
 }

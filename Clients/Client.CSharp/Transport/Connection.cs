@@ -70,11 +70,14 @@ internal sealed class Connection : IDisposable
 
     /// <summary>Calls a method at most once.</summary>
     public Task<TResponse> WriteAsync<TRequest, TResponse>(
-        Method<TRequest, TResponse> method, TRequest request, TimeSpan? limit = null, CancellationToken stop = default)
+        Method<TRequest, TResponse> method, TRequest request, TimeSpan? limit = null, string? comment = null,
+        CancellationToken stop = default)
         where TRequest : class, IMessage
-        where TResponse : class => RunAsync(
-        (member, options) => member.CallAsync(method, request, options), isRepeatable: false, limit,
-        request.CalculateSize(), stop);
+        where TResponse : class => Core.RunAsync(
+        (member, attempt) => ((MemberChannel)member.Link).GuardAsync(
+            (channel, options) => channel.CallAsync(method, request, options), attempt),
+        new(IsRepeatable: false) { Bytes = request.CalculateSize() },
+        new(stop) { Timeout = limit, Comment = comment });
 
     /// <summary>Makes a call for which the core has no message.</summary>
     /// <exception cref="KvException">The call failed.</exception>
@@ -106,7 +109,9 @@ internal sealed class Connection : IDisposable
             FailureKind.Compacted or FailureKind.Restored => new KvHistoryLostException(message, cause),
             FailureKind.LockBusy => new KvLockTimeoutException(KeyText.Printable(message)),
             FailureKind.LockLost => new KvLockLostException(KeyText.Printable(message)),
-            FailureKind.LimitConflict => new(KeyText.Printable(message), code),
+            FailureKind.Conflict or FailureKind.KeyExists =>
+                new KvConflictException(KeyText.Printable(message)),
+            FailureKind.LimitConflict or FailureKind.KeyNotFound => new(KeyText.Printable(message), code),
             FailureKind.WrongCluster => new(
                 $"the profile is for cluster {Core.Cluster.ProfileId:x}, but {message}. A profile follows "
                 + "a cluster that was restored or repaired in place, but not a copy or a new installation. "

@@ -169,7 +169,13 @@ internal sealed class MemberChannel : IMemberLink
         DateTime? deadline = attempt.Timeout == Durations.Forever
             ? null
             : DateTime.UtcNow + Durations.Clamp(attempt.Timeout);
-        return new(attempt.NeedsLeader ? headers.WithLeader : headers.Plain, deadline, attempt.Stop);
+        var metadata = attempt.NeedsLeader ? headers.WithLeader : headers.Plain;
+        if (attempt.Comment is { } comment)
+        {
+            metadata = [.. metadata, new(Attempt.CommentHeader, comment)];
+        }
+
+        return new(metadata, deadline, attempt.Stop);
     }
 
     private Task<Response> SendAsync(object request, CallOptions options)
@@ -180,6 +186,11 @@ internal sealed class MemberChannel : IMemberLink
             PutRequest put => Send(Rpc.Put, put.ToWire(), done => new() { Header = done.Header.ToCore() }),
             DeleteRangeRequest delete => Send(Rpc.DeleteRange, delete.ToWire(), Wire.ToCore),
             TxnRequest txn => Send(Rpc.Txn, txn.ToWire(), Wire.ToCore),
+            ApplyRequest change => Send(Rpc.Apply, change.ToWire(), Wire.ToCore),
+            ChangeListRequest list => Send(Rpc.List, list.ToWire(), Wire.ToCore),
+            LeaseCheckRequest check => Send(
+                Rpc.LeaseTimeToLive, new() { ID = check.Id },
+                lease => LeaseOf(lease.Header, lease.ID, lease.TTL)),
             LeaseGrantRequest grant => Send(
                 Rpc.LeaseGrant, new() { TTL = grant.Ttl, ID = grant.Id },
                 lease => LeaseOf(lease.Header, lease.ID, lease.TTL)),

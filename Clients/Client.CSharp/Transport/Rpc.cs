@@ -3,6 +3,7 @@ using System.Runtime.CompilerServices;
 using Google.Protobuf;
 using Grpc.Core;
 using Kv.Node.Protos;
+using Changes = Kv.Node.Protos.Changes;
 using Kv.Node.Protos.Health;
 
 namespace Kv.Client.Transport;
@@ -21,6 +22,8 @@ internal static class Rpc
     public static Method<TxnRequest, TxnResponse> Txn => Get(ref field, "etcdserverpb.KV");
     public static Method<CompactionRequest, CompactionResponse> Compact => Get(ref field, "etcdserverpb.KV");
 
+    public static Method<Changes.ApplyRequest, TxnResponse> Apply => Get(ref field, "kvpb.Changes");
+    public static Method<Changes.ListRequest, Changes.ListResponse> List => Get(ref field, "kvpb.Changes");
     public static Method<WatchRequest, WatchResponse> Watch => Get(ref field, "etcdserverpb.Watch", MethodType.DuplexStreaming);
 
     public static Method<LeaseGrantRequest, LeaseGrantResponse> LeaseGrant => Get(ref field, "etcdserverpb.Lease");

@@ -49,6 +49,25 @@ internal static class Wire
         Failure = { txn.Failure.Select(ToWire) },
     };
 
+    public static Proto.Changes.ApplyRequest ToWire(this ApplyRequest change) => new()
+    {
+        Txn = change.Txn.ToWire(),
+        Counts = { change.Counts.Select(ToWire) },
+        Id = change.Id.ToWire(),
+        AfterRevision = change.AfterRevision,
+        CheckOnly = change.CheckOnly,
+    };
+
+    public static Proto.Changes.ListRequest ToWire(this ChangeListRequest list) => new()
+    {
+        Key = list.Key.ToWire(),
+        RangeEnd = list.RangeEnd.ToWire(),
+        MaxRevision = list.MaxRevision,
+        MinRevision = list.MinRevision,
+        Limit = list.Limit,
+        PageToken = list.PageToken.ToWire(),
+    };
+
     public static Proto.WatchCreateRequest ToWire(this WatchCreateRequest watch) => new()
     {
         Key = watch.Key.ToWire(),
@@ -133,6 +152,26 @@ internal static class Wire
         CancelReason = response.CancelReason,
         Events = [.. response.Events.Select(ToCore)],
     };
+
+    public static ChangeListResponse ToCore(this Proto.Changes.ListResponse list) => new()
+    {
+        Header = list.Header.ToCore(),
+        Changes = [.. list.Changes.Select(ToCore)],
+        PageToken = list.PageToken.ToCore(),
+    };
+
+    private static ChangeRecord ToCore(Proto.Changes.Change change) => new()
+    {
+        Revision = change.Revision,
+        Time = change.Time,
+        User = change.User,
+        Principal = change.Principal,
+        Comment = change.Comment,
+        Events = [.. change.Events.Select(ToCore)],
+    };
+
+    private static Proto.Changes.KeyCount ToWire(KeyCount keys) =>
+        new() { Key = keys.Key.ToWire(), RangeEnd = keys.RangeEnd.ToWire(), Count = keys.Count };
 
     private static Proto.Compare ToWire(Compare compare)
     {

@@ -23,6 +23,16 @@ public sealed class KvChange
 
     /// <summary>The revision of the change.</summary>
     public long Revision { get; }
+
+    /// <summary>When, by whom and why the change was made. Null unless the change was read from the
+    /// history.</summary>
+    public KvRevision? Record { get; private init; }
+
+    internal static IEnumerable<KvChange> Of(ChangeRecord change)
+    {
+        var record = KvRevision.Of(change);
+        return change.Events.Select(one => new KvChange(one) { Record = record });
+    }
 }
 
 /// <summary>All changes to the watched keys in one revision.</summary>

@@ -13,6 +13,7 @@ internal enum RpcCode
     PermissionDenied = 7,
     FailedPrecondition = 9,
     OutOfRange = 11,
+    Unimplemented = 12,
     Internal = 13,
     Unavailable = 14,
     DataLoss = 15,
@@ -77,6 +78,8 @@ internal sealed class AttemptException(
     public bool IsLeaderless => Detail == "etcdserver: no leader";
 
     public bool IsCompacted => Has("required revision has been compacted");
+
+    public bool IsRequestTooLarge => Has("too many operations", "request is too large", "larger than max");
 
     /// <summary>The request ran, but its response is too large for the server or the client.</summary>
     public bool IsResponseTooLarge => Has("not enough memory for the response", "Received message exceeds");

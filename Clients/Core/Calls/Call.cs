@@ -12,6 +12,9 @@ internal readonly record struct Call(CancellationToken Stop)
     /// <summary>Whether the core makes the call for itself, so that it belongs to no trace.</summary>
     public bool IsBackground { get; init; }
 
+    /// <summary>The comment for the revision of a write.</summary>
+    public string? Comment { get; init; }
+
     public static implicit operator Call(CancellationToken stop) => new(stop);
 
     /// <summary>Returns the context for work that this call starts, and that outlives it.</summary>
@@ -34,6 +37,10 @@ internal readonly record struct CallPolicy(bool IsRepeatable)
 
     /// <summary>The only member that gets the request; null for the one that the client has chosen.</summary>
     public Member? Member { get; init; }
+
+    /// <summary>Whether a repeatable request writes, so that its caller must learn of an unknown
+    /// outcome.</summary>
+    public bool IsWrite { get; init; }
 
     /// <summary>The size of a write.</summary>
     public int Bytes { get; init; }

@@ -10,6 +10,9 @@ internal readonly record struct CallFacts(bool IsRepeatable, int Links)
 
     public bool NeedsLeader { get; init; }
 
+    /// <inheritdoc cref="CallPolicy.IsWrite"/>
+    public bool IsWrite { get; init; }
+
     public bool CanLogIn { get; init; }
 
     public bool IsForOneMember { get; init; }
@@ -20,7 +23,12 @@ internal readonly record struct CallFacts(bool IsRepeatable, int Links)
 
 /// <summary>Counts what has gone wrong during a call.</summary>
 internal readonly record struct CallState(
-    int Failures, int Logins, int Moves, int Refusals, int Mismatches, int Searches);
+    int Failures, int Logins, int Moves, int Refusals, int Mismatches, int Searches)
+{
+    /// <summary>Whether an attempt of a repeatable write may have been applied. Only a response can tell, so
+    /// any error is an unknown outcome from then on.</summary>
+    public bool IsInDoubt { get; init; }
+}
 
 /// <summary>How an attempt has ended.</summary>
 /// <param name="WasSent">False if the attempt has failed before its request, as at the login.</param>
@@ -81,11 +89,13 @@ internal static class CallRules
         var hadNoEffect = !outcome.WasSent
             || error.Fault == AttemptFault.NotSent
             || (call.NeedsLeader && error.IsLeaderless);
-        if (!call.IsRepeatable && !hadNoEffect && (error.IsTemporary || error.MayFollowEffect))
+        var mayHaveEffect = !hadNoEffect && (error.IsTemporary || error.MayFollowEffect);
+        if (!call.IsRepeatable && mayHaveEffect)
         {
             return (state, CallStep.ReportUnknownOutcome);
         }
 
+        state = state with { IsInDoubt = state.IsInDoubt || (call.IsWrite && mayHaveEffect) };
         if (!error.IsTemporary)
         {
             return (state, CallStep.ReportRefusal);
@@ -114,7 +124,7 @@ internal static class CallRules
             return (state, CallStep.ReportWrongCluster);
         }
 
-        if (!call.IsCommand)
+        if (!call.IsCommand || state.IsInDoubt)
         {
             return (state, CallStep.Repeat);
         }

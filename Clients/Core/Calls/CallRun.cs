@@ -17,11 +17,13 @@ internal sealed class CallRun(ClusterClient client, CallPolicy policy, Call call
 
     private MemberPool Pool => client.Members;
 
-    private CallFacts Facts =>
-        new(policy.IsRepeatable, policy.Member is null || Pool.IsSingle ? Pool.Count : 1)
+    private int Links => policy.Member is null || Pool.IsSingle ? Pool.Count : 1;
+
+    private CallFacts Facts => new(policy.IsRepeatable, Links)
     {
         IsCommand = Options.IsCommand,
         NeedsLeader = policy.NeedsLeader || !Options.IsCommand,
+        IsWrite = policy.IsWrite,
         CanLogIn = Options.LogsIn,
         IsForOneMember = policy.Member is not null,
         Retries = Options.Retries,
@@ -116,7 +118,7 @@ internal sealed class CallRun(ClusterClient client, CallPolicy policy, Call call
             return Durations.Forever;
         }
 
-        var splits = policy.IsRepeatable && Options.SplitsReadTime;
+        var splits = policy is { IsRepeatable: true, Bytes: 0 } && Options.SplitsReadTime;
         return policy.AttemptLimit ?? (splits ? _deadline.Limit.Times(0.5) : Durations.Forever);
     }
 
@@ -142,12 +144,15 @@ internal sealed class CallRun(ClusterClient client, CallPolicy policy, Call call
 
     private Attempt AttemptOf(Session session, Deadline limit, CancellationToken stop)
     {
-        var resends = policy is { IsRepeatable: true, Member: null } && Pool.IsSingle
+        var resends = policy is { IsRepeatable: true, Member: null, Bytes: 0 } && Pool.IsSingle
             && !Options.IsMultiplexed;
         var delay = Durations.Min(policy.AttemptLimit ?? Durations.Forever, _deadline.Limit.Times(0.2));
         return new(session, limit.Left, Facts.NeedsLeader, stop)
         {
             ResendAfter = resends ? Durations.Max(delay, ResendDelayMin) : null,
+            Comment = (policy.IsWrite || !policy.IsRepeatable) && call.Comment is { Length: > 0 } comment
+                ? Uri.EscapeDataString(comment)
+                : null,
             Observer = call.IsBackground ? null : call.Observer,
         };
     }
@@ -243,12 +248,12 @@ internal sealed class CallRun(ClusterClient client, CallPolicy policy, Call call
 
     private Exception Unavailable() => Fail(FailureKind.Unavailable, RpcCode.Unavailable, _reason!);
 
-    private Exception Fail(FailureKind kind, RpcCode code, string message) =>
-        client.Fail(new(kind, code, message)
-    {
-        Errors = _errors,
-        Request = policy.Request,
-        WasSent = _wasSent,
-        IsForOneMember = policy.Member is not null,
-    });
+    private Exception Fail(FailureKind kind, RpcCode code, string message) => client.Fail(
+        new(_state.IsInDoubt ? FailureKind.OutcomeUnknown : kind, code, message)
+        {
+            Errors = _errors,
+            Request = policy.Request,
+            WasSent = _wasSent,
+            IsForOneMember = policy.Member is not null,
+        });
 }

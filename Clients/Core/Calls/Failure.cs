@@ -25,6 +25,22 @@ internal enum FailureKind
     /// <summary>A lock is in use with another limit of holders.</summary>
     LimitConflict,
 
+    /// <summary>Keys have changed since they were read. The request is the first of them, if it
+    /// exists.</summary>
+    Conflict,
+
+    /// <summary>The destination of a copy exists. The request is that key.</summary>
+    KeyExists,
+
+    /// <summary>The source of a copy is missing. The request is its name.</summary>
+    KeyNotFound,
+
+    /// <summary>A change does not fit one revision.</summary>
+    TooLarge,
+
+    /// <summary>The member is etcd or an older release.</summary>
+    Unsupported,
+
     /// <summary>The client was disposed.</summary>
     Closed,
 }

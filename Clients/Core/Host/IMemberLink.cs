@@ -47,6 +47,12 @@ internal sealed record Session(string Token, ulong? ClusterId);
 internal readonly record struct Attempt(
     Session Session, TimeSpan Timeout, bool NeedsLeader, CancellationToken Stop)
 {
+    /// <summary>The name of the header for <see cref="Comment"/>.</summary>
+    public const string CommentHeader = "kv-comment";
+
+    /// <summary>The percent-encoded comment of a write; null for none.</summary>
+    public string? Comment { get; init; }
+
     /// <summary>The delay for <see cref="Hedging"/>; null if the request is sent once.</summary>
     public TimeSpan? ResendAfter { get; init; }
 

@@ -1,4 +1,5 @@
 using System.Text;
+using Kv.Client.Core.Messages;
 
 namespace Kv.Client.Core;
 
@@ -7,6 +8,8 @@ internal static class KeyBytes
 {
     /// <summary>The first key, and also the end of a range that has none.</summary>
     public static readonly byte[] Open = [0];
+
+    public static readonly Comparer<byte[]> Order = Comparer<byte[]>.Create(Compare);
 
     /// <summary>Compares in the store's order of keys: byte by byte, unsigned.</summary>
     public static int Compare(byte[] left, byte[] right)
@@ -34,6 +37,9 @@ internal static class KeyBytes
         var last = Array.FindLastIndex(prefix, part => part != 0xff);
         return last < 0 ? Open : [.. prefix.Take(last), (byte)(prefix[last] + 1)];
     }
+
+    public static RangeRequest PrefixRange(byte[] prefix) =>
+        new() { Key = PrefixStart(prefix), RangeEnd = PrefixEnd(prefix) };
 
     /// <summary>Returns a text for messages, such as "prefix 'job/'".</summary>
     public static string Describe(byte[] start, byte[]? end)

@@ -2,8 +2,8 @@ using Kv.Client.Core.Messages;
 
 namespace Kv.Client.Core;
 
-/// <summary>Reads the stored changes of one key with a watch. A watch has no end, so the history ends at the
-/// key's last write or, for a deleted key, at a progress notification.</summary>
+/// <summary>Reads the stored changes of one key from etcd, with a watch. A watch has no end, so the history
+/// ends at the key's last write or, for a deleted key, at a progress notification.</summary>
 internal sealed class KeyHistory(ClusterClient client, byte[] key, Call call) : IDisposable
 {
     private static readonly TimeSpan ProgressPause = TimeSpan.FromMilliseconds(50);

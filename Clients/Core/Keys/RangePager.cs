@@ -73,7 +73,7 @@ internal sealed class RangePager(ClusterClient client, RangeRequest request)
         RpcCode.OutOfRange,
         "the cluster was restored or replaced during the read: read the keys again");
 
-    private static bool IsTooLarge(Failure? failure) =>
+    public static bool IsTooLarge(Failure? failure) =>
         failure is { IsSlow: true } or { LastError.IsResponseTooLarge: true };
 
     private void Advance(RangeRequest read, RangeResponse page)

@@ -25,6 +25,7 @@ internal static class RequestSubject
         PutRequest put => [KeyBytes.Describe(put.Key, null)],
         DeleteRangeRequest delete => [KeyBytes.Describe(delete.Key, delete.RangeEnd)],
         WatchCreateRequest watch => [KeyBytes.Describe(watch.Key, watch.RangeEnd)],
+        ChangeListRequest list => [KeyBytes.Describe(list.Key, list.RangeEnd)],
         TxnRequest txn => Operations(txn).SelectMany(Of)
             .Concat(txn.Compare.Select(compare => KeyBytes.Describe(compare.Key, compare.RangeEnd))),
         LeaseGrantRequest { Id: not 0 } grant => [Lease(grant.Id)],

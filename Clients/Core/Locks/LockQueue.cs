@@ -23,6 +23,10 @@ internal sealed class LockQueue(ClusterClient client, byte[] name)
     public static LockEntry EntryOf(KeyValue row) =>
         new(row.Key, row.Value, row.Lease, row.CreateRevision, row.ModRevision);
 
+    /// <summary>Whether a key is a claim on any lock or election. Copies and exports leave those
+    /// out.</summary>
+    public static bool IsClaim(KeyValue row) => row.Lease != 0 && EntryOf(row).IsClaim;
+
     public LockState StateOf(IEnumerable<KeyValue> rows) => new(name, rows.Select(EntryOf));
 
     public RangeRequest Oldest(int count) =>

@@ -23,6 +23,11 @@ internal sealed class LeaseKeepAliveRequest : LeaseRequest, IRequest<LeaseRespon
     public string Operation => "LeaseKeepAlive";
 }
 
+internal sealed class LeaseCheckRequest : LeaseRequest, IRequest<LeaseResponse>
+{
+    public string Operation => "LeaseTimeToLive";
+}
+
 internal sealed class LeaseRevokeRequest : LeaseRequest, IRequest<Response>, IWrite
 {
     public string Operation => "LeaseRevoke";

@@ -13,6 +13,7 @@ internal static class CommandTree
         ("txn", () => new TransactionCommand()),
         ("watch", () => new WatchCommand()),
         ("diff", () => new DiffCommand()),
+        ("changes", () => new ChangesCommand()),
         ("compaction", () => new CompactionCommand()),
         ("lease", () => new CommandGroup(
             "lease", "Manages leases.", new LeaseGrantCommand(), new LeaseRevokeCommand(), new LeaseTimeToLiveCommand(),

@@ -12,9 +12,11 @@ internal sealed class DeleteCommand : CtlCommand
     private readonly Flag<bool> _fromKey = Flag.Switch("from-key", "Delete all keys from the given key onwards.");
     private readonly Flag<bool> _range = Flag.Switch("range", "Confirm that the keys from the first to the second argument are deleted.");
     private readonly Flag<bool> _previous = Flag.Switch("prev-kv", "Print the deleted keys and values.");
+    private readonly Flag<string> _comment = ChangesCommand.CommentFlag();
 
     public DeleteCommand()
-        : base("del", "Deletes a key or a range of keys.", "[options] <key> [range_end]") => Add(_prefix, _fromKey, _range, _previous);
+        : base("del", "Deletes a key or a range of keys.", "[options] <key> [range_end]") =>
+        Add(_prefix, _fromKey, _range, _previous, _comment);
 
     /// <summary>Creates the request, also for a transaction.</summary>
     /// <exception cref="CtlException">The arguments are invalid.</exception>
@@ -43,7 +45,8 @@ internal sealed class DeleteCommand : CtlCommand
             await WarnOfRangeAsync(connection, request);
         }
 
-        run.Print(KeyReplies.Of(await connection.WriteAsync(Rpc.DeleteRange, request)));
+        var response = await connection.WriteAsync(Rpc.DeleteRange, request, comment: run.Get(_comment));
+        run.Print(KeyReplies.Of(response));
     }
 
     /// <summary>Under the name etcdctl, people get time to press Ctrl+C.</summary>

@@ -11,9 +11,11 @@ internal sealed class PutCommand : CtlCommand
     private readonly Flag<bool> _previous = Flag.Switch("prev-kv", "Print the previous value.");
     private readonly Flag<bool> _ignoreValue = Flag.Switch("ignore-value", "Keep the current value.");
     private readonly Flag<bool> _ignoreLease = Flag.Switch("ignore-lease", "Keep the current lease.");
+    private readonly Flag<string> _comment = ChangesCommand.CommentFlag();
 
     public PutCommand()
-        : base("put", "Stores a value under a key.", "[options] <key> [value]") => Add(_lease, _previous, _ignoreValue, _ignoreLease);
+        : base("put", "Stores a value under a key.", "[options] <key> [value]") =>
+        Add(_lease, _previous, _ignoreValue, _ignoreLease, _comment);
 
     public override string Details => """
         Without a value, the value is read from standard input: cat FILE | kvctl put KEY.
@@ -62,7 +64,8 @@ internal sealed class PutCommand : CtlCommand
     {
         var request = Request(run);
         using var connection = await run.ConnectAsync();
-        run.Print(KeyReplies.Of(await connection.WriteAsync(Rpc.Put, request)));
+        var response = await connection.WriteAsync(Rpc.Put, request, comment: run.Get(_comment));
+        run.Print(KeyReplies.Of(response));
     }
 
     private static ByteString ReadValue(Invocation run)

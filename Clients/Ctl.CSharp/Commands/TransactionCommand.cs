@@ -13,9 +13,11 @@ internal sealed class TransactionCommand : CtlCommand
     private const int LinesMax = 50_000;
 
     private readonly Flag<bool> _interactive = Flag.Switch("interactive", "Prompt for each part.", letter: "i");
+    private readonly Flag<string> _comment = ChangesCommand.CommentFlag();
 
     public TransactionCommand()
-        : base("txn", "Runs a transaction that is read from standard input.", "[options]") => Add(_interactive);
+        : base("txn", "Runs a transaction that is read from standard input.", "[options]") =>
+        Add(_interactive, _comment);
 
     public override string Details => """
         Reads three parts, each of which ends with an empty line: comparisons, the requests
@@ -54,7 +56,8 @@ internal sealed class TransactionCommand : CtlCommand
             request.Failure.Add(Operation(run, line));
         }
 
-        run.Print(KeyReplies.Of(await connection.WriteAsync(Rpc.Txn, request)));
+        var response = await connection.WriteAsync(Rpc.Txn, request, comment: run.Get(_comment));
+        run.Print(KeyReplies.Of(response));
 
         IEnumerable<string> Part(string prompt)
         {

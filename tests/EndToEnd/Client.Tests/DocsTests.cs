@@ -69,6 +69,14 @@ public sealed partial class DocsTests(SharedServer shared)
         #endregion
         Assert.Equal(("blue", 1), (before!.Value.ToString(), deleted));
         Assert.Equal(["blue", "red", null], changes.Select(change => change.Entry?.Value.ToString()));
+        #region changes
+        var settings = new Dictionary<string, KvValue> { ["host"] = "db2", ["port"] = "5432" };
+        await kv.SyncPrefixAsync("shop/", settings, new() { Comment = "ticket 4711" });
+        var last = await kv.GetChangesAsync("shop/").FirstAsync();      // newest first
+        await kv.UndoAsync(last);
+        #endregion
+        Assert.Equal(("ticket 4711", 2), (last.Record.Comment, last.Changes.Count));
+        Assert.Null(await kv.GetAsync("shop/host"));
         await kv.PutAsync("task/1", "free");
         #region transaction
         var result = await kv.Transaction()

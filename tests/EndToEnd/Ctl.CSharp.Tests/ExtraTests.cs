@@ -1,4 +1,5 @@
 using System.Text;
+using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Harness;
 using Kv.Ctl.Tests.Comparison;
@@ -24,6 +25,19 @@ public sealed class ExtraTests(TwoStores servers)
         Assert.Equal($"-extra/a\t1\n+extra/a\tline\\n2\n+extra/b\t3\n", await _ctl.RunAsync("diff", before, "--prefix=extra/"));
         Assert.Equal("", await _ctl.RunAsync("diff", before, before, "--prefix=extra/"));
         Assert.Contains("invalid time \"yesterday-ish\"", (await _ctl.TryAsync("get", "extra/a", "--as-of=yesterday-ish")).Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Changes_are_listed_with_their_comments()
+    {
+        await _ctl.RunAsync("put", "commented/a", "1", "--comment=first");
+        await _ctl.RunAsync("del", "commented/a", "--comment=two\nlines");
+
+        Assert.Matches(
+            @"^\d+\t20\S+Z\t\ttwo\\x0alines\n  DELETE commented/a\n\d+\t\S+\t\tfirst\n  PUT commented/a\n$",
+            await _ctl.RunAsync("changes", "commented/", "--prefix"));
+        var newest = await _ctl.RunAsync("changes", "commented/a", "--limit=1", "--write-out=json");
+        Assert.Equal("two\nlines", (string?)JsonNode.Parse(newest)!["comment"]);
     }
 
     [Fact]

@@ -43,6 +43,7 @@ internal sealed class Api(World world)
             PutRequest put => transaction.Put(put),
             DeleteRangeRequest delete => transaction.Delete(delete),
             TxnRequest txn => transaction.Txn(txn),
+            ApplyRequest change => Apply(transaction, cluster, change),
             LeaseGrantRequest grant =>
                 cluster.Leases.Grant(grant.Id == 0 ? ++_lastLease : grant.Id, grant.Ttl),
             LeaseKeepAliveRequest renewal => cluster.Leases.Renew(renewal.Id),
@@ -66,6 +67,27 @@ internal sealed class Api(World world)
     {
         Members = [.. cluster.Members.Select(member => new ListedMember { ClientUrls = [member.Address] })],
     };
+
+    private TxnResponse Apply(Transaction transaction, Cluster cluster, ApplyRequest change)
+    {
+        if (world.Setup.IsEtcd)
+        {
+            throw RefusalException.Unimplemented;
+        }
+
+        if (change.CheckOnly)
+        {
+            return new();
+        }
+
+        var id = Convert.ToHexString(change.Id!);
+        if (!cluster.AppliedChanges.Contains(id) && transaction.Txn(change.Txn).Succeeded)
+        {
+            cluster.AppliedChanges.Add(id);
+        }
+
+        return new() { Succeeded = cluster.AppliedChanges.Contains(id) };
+    }
 
     private MemberStatus StatusOf(Server server) => new()
     {

@@ -17,6 +17,9 @@ internal sealed class Cluster
 
     public Leases Leases { get; }
 
+    /// <summary>The ids of the applied changes. A restore forgets them.</summary>
+    public HashSet<string> AppliedChanges { get; } = [];
+
     public ulong[] Replaced { get; init; } = [];
 
     public bool HasLeader { get; private set; } = true;

@@ -20,6 +20,8 @@ internal sealed class RefusalException(RpcCode code, string message) : Exception
     public static RefusalException TooLarge =>
         new(ResourceExhausted, "etcdserver: not enough memory for the response");
 
+    public static RefusalException Unimplemented => new(RpcCode.Unimplemented, "unknown service");
+
     public static RefusalException NoLease => new(RpcCode.NotFound, "etcdserver: requested lease not found");
 
     public static RefusalException LeaseExists =>

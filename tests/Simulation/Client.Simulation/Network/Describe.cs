@@ -9,6 +9,7 @@ internal static class Describe
         PutRequest put => $"put {put.Key.Text()} = {put.Value.Text()} with lease {put.Lease:x}",
         DeleteRangeRequest delete => $"delete {delete.Key.Text()}",
         TxnRequest txn => $"txn [{string.Join(", ", txn.Success.Select(Operation))}]",
+        ApplyRequest change => $"apply {Request(change.Txn)}",
         WatchCreateRequest watch => $"watch {watch.Key.Text().TrimEnd('\0')} from {watch.StartRevision}",
         LeaseRequest lease => $"{lease.GetType().Name} {lease.Id:x}",
         _ => $"{request?.GetType().Name}",

@@ -48,6 +48,7 @@ internal sealed class Simulator(World world)
     {
         var chance = world.Chance;
         Add(chance.Between(1, 2), client => new Writer(client));
+        Add(chance.Between(0, 1), client => new ChangeMaker(client));
         Add(chance.Between(0, 1), client => new PageReader(client));
         Add(chance.Between(0, 1), client => new HistoryReader(client));
         Add(chance.Between(0, 2), client => new Watcher(client));

@@ -1,0 +1,15 @@
+namespace Kv.Client;
+
+/// <summary>The options of a change of many keys.</summary>
+public sealed record KvChangeOptions
+{
+    /// <summary>Why the change is made, such as the id of a commit. It may have up to 1,000 bytes.</summary>
+    public string? Comment { get; init; }
+
+    /// <summary>Whether a copy or a rename replaces the keys at its destination.</summary>
+    public bool Overwrite { get; init; }
+
+    /// <summary>Whether a change that is too large for one revision is written in several. Other clients can
+    /// then see a part of it, and a failure can interrupt it.</summary>
+    public bool IsNonAtomic { get; init; }
+}

@@ -1,0 +1,120 @@
+using Kv.Client.Core.Messages;
+
+namespace Kv.Client.Core;
+
+/// <summary>Sends one atomic change. With an id, it can be repeated until its outcome is known. A cluster
+/// with members of etcd or of the previous release gets an ordinary transaction instead.</summary>
+internal static class ChangeCall
+{
+    /// <summary>What a transaction of etcd takes by default.</summary>
+    public const int OperationsDefault = 128;
+
+    /// <summary>The time limit grows with the size of a change, as needed for a link of this speed.</summary>
+    private const double BytesPerSecond = 128 << 10;
+
+    /// <summary>The approximate size of an operation and its condition, without the key.</summary>
+    private const int OperationBytes = 100;
+
+    /// <summary>Whether an error says that the cluster lacks the service. etcd's gateway reports an unknown
+    /// path.</summary>
+    public static bool IsUnsupported(Exception problem) =>
+        problem.IsRefusal(RpcCode.Unimplemented) || problem.IsRefusal(RpcCode.NotFound);
+
+    /// <summary>Returns a response that has results only if a condition has failed.</summary>
+    public static async Task<TxnResponse> SendAsync(ClusterClient client, ApplyRequest request, Call call)
+    {
+        var before = await ProbeAsync(client, call).ConfigureAwait(false);
+        var bytes = (request.Txn.CountWrittenBytes() ?? 0) + (OperationBytes * request.Txn.Success.Length);
+        var time = new Deadline(client.Runtime, call.Timeout ?? client.Options.Timeout).Limit;
+        if (time != Durations.Forever)
+        {
+            call = call with { Timeout = time + TimeSpan.FromSeconds(bytes / BytesPerSecond) };
+        }
+
+        if (before is null)
+        {
+            return await SendTransactionAsync(client, request, call).ConfigureAwait(false);
+        }
+
+        request = request with { Id = NewId(client.Runtime), AfterRevision = before.Revision };
+        var policy = new CallPolicy(IsRepeatable: true)
+        {
+            Bytes = bytes,
+            IsWrite = !request.CheckOnly,
+            Request = request.Txn,
+        };
+        var attempts = 0;
+        var response = await client.TraceAsync(request.Operation, AttemptAsync, policy, call)
+            .ConfigureAwait(false);
+        if (attempts > 1 && !response.Succeeded && !request.CheckOnly && MayHoldAgain(request))
+        {
+            const string Message = "the keys have changed while an attempt was still on its way";
+            throw client.Fail(FailureKind.OutcomeUnknown, RpcCode.Unavailable, Message);
+        }
+
+        return response;
+
+        Task<TxnResponse> AttemptAsync(Member member, Attempt attempt)
+        {
+            attempts++;
+            // A restored cluster may have the change, but not its id.
+            var pinned = attempt with { Session = attempt.Session with { ClusterId = before.ClusterId } };
+            return member.Link.CallAsync(request, pinned);
+        }
+    }
+
+    public static Exception TooLarge(ClusterClient client, string reason) => client.Fail(
+        FailureKind.TooLarge, RpcCode.InvalidArgument, $"the change is too large for one revision: {reason}");
+
+    /// <summary>Returns null if the cluster lacks the service. Such a member may close the connection at a
+    /// large request, which would look like a lost response.</summary>
+    private static async Task<ResponseHeader?> ProbeAsync(ClusterClient client, Call call)
+    {
+        try
+        {
+            return (await client.SendAsync(new ApplyRequest { CheckOnly = true }, call).ConfigureAwait(false))
+                .Header;
+        }
+        catch (Exception problem) when (IsUnsupported(problem))
+        {
+            return null;
+        }
+    }
+
+    private static async Task<TxnResponse> SendTransactionAsync(
+        ClusterClient client, ApplyRequest request, Call call)
+    {
+        var transaction = request.Txn;
+        if (request.CheckOnly)
+        {
+            // The server checks the limits and permissions even if a condition can never hold.
+            var first = transaction.Success[0];
+            var never = Compare.ModifiedAt(first.Put?.Key ?? first.DeleteRange!.Key, -1);
+            transaction =
+                new() { Compare = [never, .. transaction.Compare.Skip(1)], Success = transaction.Success };
+        }
+
+        try
+        {
+            var isRepeatable = request.CheckOnly;
+            var policy = new CallPolicy(isRepeatable) { Bytes = transaction.CountWrittenBytes() ?? 0 };
+            return await client.SendAsync(transaction, policy, call).ConfigureAwait(false);
+        }
+        catch (Exception problem) when (transaction.Success.Length > 1
+            && problem.Is(FailureKind.Refused)
+            && problem.AsFailure()!.LastError is { IsRequestTooLarge: true } error)
+        {
+            throw TooLarge(
+                client, "with members of etcd or of an older release, it must fit one transaction, "
+                + $"which has 128 keys and 1.5 MiB by default ({error.Detail})");
+        }
+    }
+
+    /// <summary>The cluster remembers only the ids of applied changes. A delayed attempt can therefore still
+    /// succeed, unless all conditions name revisions, which never return.</summary>
+    private static bool MayHoldAgain(ApplyRequest request) => request.Counts.Length > 0
+        || request.Txn.Compare.Any(one => one.Result != CompareResult.Equal || !(one.ModRevision > 0));
+
+    private static byte[] NewId(IRuntime runtime) =>
+        [.. Enumerable.Range(0, 16).Select(_ => (byte)runtime.NextRandom(0, 256))];
+}

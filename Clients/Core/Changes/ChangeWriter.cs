@@ -1,0 +1,147 @@
+using Kv.Client.Core.Messages;
+
+namespace Kv.Client.Core;
+
+/// <summary>Adds the conditions of the caller's locks to a transaction, and sends it.</summary>
+internal delegate Task<TxnResponse> WriteGuard(TxnRequest request, Func<TxnRequest, Task<TxnResponse>> send);
+
+/// <summary>Writes the changes of one command: in one revision, or not at all.</summary>
+/// <param name="maySplit">Whether a change that is too large for that may take several revisions.</param>
+internal sealed class ChangeWriter(ClusterClient client, bool maySplit)
+{
+    private const int AttemptsMax = 5;
+    private const int NamedMax = 10;
+
+    public WriteGuard Guard { get; init; } = static (request, send) => send(request);
+
+    /// <summary>The number of keys that have been written or deleted.</summary>
+    public long Written { get; private set; }
+
+    /// <summary>The number of keys of the whole command, as far as it is known.</summary>
+    public long Total { get; set; }
+
+    /// <summary>The revision of the last write; 0 before it.</summary>
+    public long Revision { get; private set; }
+
+    /// <summary>Says how far an interrupted command got; null if it has written nothing.</summary>
+    public string? Progress => Written == 0
+        ? null
+        : $"The change is incomplete: {Written} of {Total} keys were written, up to revision {Revision}.";
+
+    /// <summary>Returns the error for keys that another client has changed.</summary>
+    /// <param name="current">The first of these keys as it is now, if it exists.</param>
+    public static Exception Conflict(ClusterClient client, IReadOnlyList<byte[]> keys, KeyValue? current)
+    {
+        var names = string.Join(", ", keys.Take(NamedMax).Select(key => $"'{KvText.Decode(key)}'"));
+        var rest = keys.Count > NamedMax ? $" and {keys.Count - NamedMax} more" : "";
+        var subject = keys.Count switch
+        {
+            0 => "Other keys with the prefix have",
+            1 => $"The key {names} has",
+            _ => $"The keys {names}{rest} have",
+        };
+        return Conflict(client, $"{subject} changed in the meantime.", current);
+    }
+
+    public static Exception Conflict(ClusterClient client, string message, KeyValue? current) =>
+        client.Fail(new(FailureKind.Conflict, RpcCode.FailedPrecondition, message) { Request = current });
+
+    /// <summary>Fails if the cluster would refuse the change, apart from its conditions. Returns the parts
+    /// that it takes at once.</summary>
+    public async Task<List<KeyChange>> CheckAsync(KeyChange change, Call call)
+    {
+        List<KeyChange> parts = [];
+        var size = change.Differences.Count;
+        for (var done = 0; done < change.Differences.Count;)
+        {
+            var part = change.Part(done, size);
+            var count = part.Differences.Count;
+            try
+            {
+                await SendAsync(part, checksOnly: true, call).ConfigureAwait(false);
+                parts.Add(part);
+                done += count;
+            }
+            catch (Exception problem) when (maySplit && count > 1 && problem.Is(FailureKind.TooLarge))
+            {
+                size = count / 2;
+            }
+        }
+
+        return parts;
+    }
+
+    /// <summary>Returns the differences with the keys as they were stored.</summary>
+    public async Task<List<Difference>> WriteAsync(KeyChange change, Call call)
+    {
+        Total = Math.Max(Total, Written + change.Differences.Count);
+        List<Difference> written = [];
+        var parts = maySplit ? await CheckAsync(change, call).ConfigureAwait(false) : [change];
+        foreach (var part in parts.Where(part => part.Differences.Count > 0))
+        {
+            var response = await SendAsync(part, checksOnly: false, call).ConfigureAwait(false);
+            if (!response.Succeeded)
+            {
+                await RequireUnchangedAsync(part, call).ConfigureAwait(false);
+                throw Conflict(client, [], null);
+            }
+
+            (Written, Revision) = (Written + part.Differences.Count, response.Header.Revision);
+            written.AddRange(part.Differences.Select(one => one.WrittenAt(Revision)));
+        }
+
+        return written;
+    }
+
+    /// <summary>Writes a change that nobody has reviewed. After a conflict, it plans the change
+    /// again.</summary>
+    public async Task<List<Difference>> WriteAsync(Func<Task<KeyChange>> plan, Call call)
+    {
+        for (var (attempt, before) = (1, Written); ; attempt++)
+        {
+            var change = await ClusterClient.RereadAsync(plan).ConfigureAwait(false);
+            try
+            {
+                return await WriteAsync(change, call).ConfigureAwait(false);
+            }
+            catch (Exception problem)
+                when (attempt < AttemptsMax && Written == before && problem.Is(FailureKind.Conflict))
+            {
+                // The next attempt reads the keys again.
+            }
+        }
+    }
+
+    /// <summary>Fails, and names the keys, if any key is no longer in its first state.</summary>
+    public async Task RequireUnchangedAsync(KeyChange change, Call call)
+    {
+        var sorted = change.Differences.OrderBy(one => one.Key, KeyBytes.Order).ToList();
+        var expected = sorted.Select(one => one.Before).OfType<KeyValue>();
+        var current = await new KeyReader(client, call).ReadKeysAsync(sorted.Select(one => one.Key))
+            .ConfigureAwait(false);
+        var changed = Difference.Pairs(expected, current)
+            .Where(one => one.Before?.ModRevision != one.After?.ModRevision).ToList();
+        if (changed.Count > 0)
+        {
+            throw Conflict(client, changed.ConvertAll(one => one.Key), changed[0].After);
+        }
+    }
+
+    private Task<TxnResponse> SendAsync(KeyChange change, bool checksOnly, Call call)
+    {
+        if (change.ExceededLimit() is { } limit)
+        {
+            throw ChangeCall.TooLarge(client, limit);
+        }
+
+        return Guard(change.ToTransaction(), async guarded =>
+        {
+            KeyCount[] counts = change.Scope is { } scope ? [scope.Keys] : [];
+            var request = new ApplyRequest { Txn = guarded, Counts = counts, CheckOnly = checksOnly };
+            var response = await ChangeCall.SendAsync(client, request, call).ConfigureAwait(false);
+            // A check evaluates no conditions, so the guard must not take its response for a lost lock.
+            response.Succeeded |= checksOnly;
+            return response;
+        });
+    }
+}

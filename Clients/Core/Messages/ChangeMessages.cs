@@ -1,0 +1,73 @@
+// The messages of Kv's own service for changes, which etcd lacks.
+
+namespace Kv.Client.Core.Messages;
+
+/// <summary>A transaction with higher limits, which only puts and deletes.</summary>
+internal sealed record ApplyRequest : IRequest<TxnResponse>, IWrite
+{
+    public string Operation => "Apply";
+
+    public TxnRequest Txn { get; init; } = new();
+
+    /// <summary>Further conditions.</summary>
+    public KeyCount[] Counts { get; init; } = [];
+
+    /// <summary>The cluster applies only one request with this id, and repeats its response.</summary>
+    public byte[]? Id { get; init; }
+
+    /// <summary>A revision from before the first attempt.</summary>
+    public long AfterRevision { get; init; }
+
+    public bool CheckOnly { get; init; }
+
+    public int? CountWrittenBytes() => CheckOnly ? null : Txn.CountWrittenBytes();
+}
+
+/// <summary>The condition that a range has exactly this many keys.</summary>
+internal sealed record KeyCount(byte[] Key, byte[] RangeEnd, long Count);
+
+internal sealed record ChangeListRequest : IRequest<ChangeListResponse>
+{
+    public string Operation => "ListChanges";
+
+    public byte[] Key { get; init; } = [];
+
+    public byte[]? RangeEnd { get; init; }
+
+    public long MaxRevision { get; init; }
+
+    public long MinRevision { get; init; }
+
+    /// <summary>The maximum number of revisions.</summary>
+    public long Limit { get; init; }
+
+    public byte[]? PageToken { get; init; }
+}
+
+internal sealed class ChangeListResponse : Response
+{
+    public ChangeRecord[] Changes { get; set; } = [];
+
+    /// <summary>Empty on the last page. The next page may continue the last revision of this one.</summary>
+    public byte[] PageToken { get; set; } = [];
+}
+
+/// <summary>What one revision did to a range of keys, and who made it.</summary>
+internal sealed record ChangeRecord
+{
+    public long Revision { get; init; }
+
+    /// <summary>Milliseconds since 1970; 0 if unknown.</summary>
+    public long Time { get; init; }
+
+    public string User { get; init; } = "";
+
+    /// <summary>The domain account or the subject of the token with which the user logged in.</summary>
+    public string Principal { get; init; } = "";
+
+    public string Comment { get; init; } = "";
+
+    public WatchEvent[] Events { get; init; } = [];
+
+    public DateTimeOffset? Moment => Time == 0 ? null : DateTimeOffset.FromUnixTimeMilliseconds(Time);
+}
