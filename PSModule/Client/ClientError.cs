@@ -21,7 +21,20 @@ internal static class ClientError
         {
             FailureKind.Unavailable or FailureKind.WrongCluster when !failure.IsForOneMember =>
                 NoEndpoint(failure.Errors, options.Endpoints.Count, clusterId),
-            FailureKind.OutcomeUnknown => OutcomeUnknown(ToException(last!)),
+            FailureKind.OutcomeUnknown => OutcomeUnknown(
+                last is null ? new KvTimeoutException(Sentence(message)) : ToException(last)),
+            FailureKind.Compacted when last is null =>
+                new KvRevisionException(KvErrorId.RevisionCompacted, Sentence(message)),
+            FailureKind.Conflict or FailureKind.KeyExists =>
+                new KvValueException(KvErrorId.Conflict, ErrorCategory.InvalidOperation, message),
+            FailureKind.KeyNotFound => KeyAdvice.NotFound((byte[])failure.Request!),
+            FailureKind.TooLarge =>
+                new KvLimitException(
+                    KvErrorId.RequestTooLarge, ErrorCategory.LimitsExceeded, Sentence(message)),
+            FailureKind.Unsupported => new KvRequestException(ErrorCategory.NotImplemented, Sentence(message))
+            {
+                Code = KvStatusCode.Unimplemented,
+            },
             FailureKind.Compacted when failure.Request is WatchCreateRequest => Compacted(failure),
             // Scripts catch this id for a restore, although the revision may have moved in either direction.
             FailureKind.Restored => new KvRevisionException(KvErrorId.RevisionFuture, Sentence(message))

@@ -33,6 +33,9 @@ internal sealed class HttpMember(KvClientOptions options, KvEndpoint endpoint, I
             "LeaseGrant" => "/v3/lease/grant",
             "LeaseRevoke" => "/v3/lease/revoke",
             "LeaseKeepAlive" => "/v3/lease/keepalive",
+            "LeaseTimeToLive" => "/v3/lease/timetolive",
+            "Apply" => "/v3/changes/apply",
+            "ListChanges" => "/v3/changes/list",
             "MemberList" => "/v3/cluster/member/list",
             "AuthStatus" => "/v3/auth/status",
             "Status" => StatusPath,
@@ -248,6 +251,7 @@ internal sealed class HttpMember(KvClientOptions options, KvEndpoint endpoint, I
         Add(CertificateProof.Header, endpoint.IsTls ? pool.Proof : null);
         Add(ExpectedCluster.Header, clusterId is { } id ? ExpectedCluster.Format(id) : null);
         Add("Grpc-Metadata-Hasleader", attempt.NeedsLeader ? "true" : null);
+        Add(Attempt.CommentHeader, attempt.Comment);
         Add("Kv-Frequent-Progress", path == WatchPath ? "true" : null);
         return await pool.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, limit)
             .ConfigureAwait(false);

@@ -23,8 +23,11 @@ internal sealed class KvCall(TimeSpan timeout, CancellationToken stop, Action<Kv
 
     public CancellationToken Stop => stop;
 
+    /// <summary>The comment for the revisions that this call writes.</summary>
+    public string? Comment { get; init; }
+
     public static implicit operator Call(KvCall call) =>
-        new(call.Stop) { Timeout = call.Timeout, Observer = call };
+        new(call.Stop) { Timeout = call.Timeout, Observer = call, Comment = call.Comment };
 
     /// <summary>Returns a part of this call, with its own time limit.</summary>
     public KvCall Within(TimeSpan limit) => new(limit, Stop, Add);

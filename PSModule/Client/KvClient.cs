@@ -75,13 +75,10 @@ internal sealed class KvClient : IDisposable
         return guarded.Responses[0].DeleteRange!;
     }
 
-    public Task<TxnResponse> TxnAsync(TxnRequest request, KvCall call)
-    {
-        var guards = request.CountWrittenBytes() is null ? [] : LockGuard.For(this);
-        return guards.Length == 0
-            ? Core.SendAsync(request, call)
-            : LockGuard.RunAsync(guards, request, sent => Core.SendAsync(sent, call));
-    }
+    public Task<TxnResponse> TxnAsync(TxnRequest request, KvCall call) =>
+        GuardAsync(request, sent => Core.SendAsync(sent, call));
+
+    public ChangeWriter NewWriter(bool maySplit) => new(Core, maySplit) { Guard = GuardAsync };
 
     /// <summary>Runs a read-only transaction.</summary>
     public Task<TxnResponse> ReadTxnAsync(RequestOp[] reads, KvCall call) =>
@@ -146,4 +143,10 @@ internal sealed class KvClient : IDisposable
 
     public Task<T> RunAsync<T>(Func<HttpMember, Attempt, Task<T>> send, CallPolicy policy, Call call) =>
         Core.RunAsync((member, attempt) => send((HttpMember)member.Link, attempt), policy, call);
+
+    private Task<TxnResponse> GuardAsync(TxnRequest request, Func<TxnRequest, Task<TxnResponse>> send)
+    {
+        var guards = request.CountWrittenBytes() is null ? [] : LockGuard.For(this);
+        return guards.Length == 0 ? send(request) : LockGuard.RunAsync(guards, request, send);
+    }
 }

@@ -33,19 +33,6 @@ internal static class LeaseRequests
         return answer.Ttl >= 0 && answer.GrantedTtl > 0 ? answer : throw Missing(id);
     }
 
-    public static async Task<bool> LeaseExistsAsync(this KvClient client, long id, KvCall call)
-    {
-        try
-        {
-            await client.LeaseTimeToLiveAsync(id, false, call).ConfigureAwait(false);
-            return true;
-        }
-        catch (KvNotFoundException)
-        {
-            return false;
-        }
-    }
-
     public static Task<LeaseListResponse> LeaseListAsync(this KvClient client, KvCall call) =>
         client.SendAsync<LeaseListResponse>("/v3/lease/leases", EmptyRequest.Instance, true, call);
 

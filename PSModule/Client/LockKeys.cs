@@ -9,8 +9,6 @@ internal static class LockKeys
     /// <summary>An id from etcd may lack its leading zero.</summary>
     private static readonly Regex LeaseName = new(@"(^|/)[1-7]?[0-9a-f]{15}\z");
 
-    public static bool IsClaim(KeyValue row) => row.Lease != 0 && LockQueue.EntryOf(row).IsClaim;
-
     /// <summary>A guess for files, which have no leases.</summary>
     public static bool LooksLikeClaim(KeyValue row) => row.Value.Length == 0
         ? LeaseName.IsMatch(KvText.Decode(row.Key))

@@ -35,9 +35,6 @@ internal sealed class PutQueue(
     private bool _isSending;
     private bool _isHalted;
 
-    /// <summary>Whether a key that has a lease keeps it, although the writes name none.</summary>
-    public bool KeepsLeases { get; init; }
-
     /// <summary>Adds a write, and waits while a full transaction is queued. Returns false if the queue is stopped by a failure
     /// that has not been taken.</summary>
     public bool TryAdd(PutRequest put)
@@ -106,7 +103,7 @@ internal sealed class PutQueue(
         {
             try
             {
-                await (KeepsLeases ? SendKeepingAsync(part) : SendAsync(part)).ConfigureAwait(false);
+                await SendAsync(part).ConfigureAwait(false);
             }
             catch (Exception) when (call.Stop.IsCancellationRequested)
             {
@@ -121,26 +118,7 @@ internal sealed class PutQueue(
 
     private Task SendAsync(PutRequest[] part) => part.Length == 1
         ? client.PutAsync(part[0], call)
-        : client.TxnAsync(new TxnRequest { Success = [.. part.Select(
-            static p => new RequestOp { Put = p })] }, call);
-
-    private async Task SendKeepingAsync(PutRequest[] part)
-    {
-        var request = new TxnRequest
-        {
-            Compare = [.. part.Select(static p => new Compare { Target = CompareTarget.Lease, Key = p.Key, Lease = 0 })],
-            Success = [.. part.Select(static p => new RequestOp { Put = p })],
-        };
-        if ((await client.TxnAsync(request, call).ConfigureAwait(false)).Succeeded)
-        {
-            return;
-        }
-
-        foreach (var put in part)
-        {
-            await client.TxnAsync(TxnRequest.KeepingLease(put.Key, put.Value), call).ConfigureAwait(false);
-        }
-    }
+        : client.TxnAsync(new() { Success = [.. part.Select(static p => new RequestOp { Put = p })] }, call);
 
     /// <summary>Takes the next writes to send; null if there are none.</summary>
     private async Task<PutRequest[]?> TakeAsync()
@@ -198,7 +176,7 @@ internal sealed class PutQueue(
     }
 
     /// <summary>True if the server only accepts smaller transactions.</summary>
-    public static bool IsTooMany(KvException failure) => failure.Message.Contains("too many operations");
+    private static bool IsTooMany(KvException failure) => failure.Message.Contains("too many operations");
 
     /// <summary>True if the server refused the whole request, so that nothing was written, and smaller requests may
     /// succeed.</summary>
@@ -210,7 +188,7 @@ internal sealed class PutQueue(
 internal sealed class PutBatch(int rowsMax)
 {
     // etcd's default limit for requests is 1.5 MiB, and base64 adds a third.
-    public const int BytesMax = 1024 * 1024;
+    private const int BytesMax = 1024 * 1024;
 
     private readonly HashSet<string> _keys = [];
     private int _bytes;

@@ -1,6 +1,7 @@
 using System.Collections.Generic;
 using Kv.PowerShell.Client;
 using Kv.PowerShell.Client.Json;
+using Kv.PowerShell.Errors;
 
 namespace Kv.PowerShell.Model;
 
@@ -37,6 +38,30 @@ public sealed class KvChange : KvRow
 
     /// <summary>The value before the change, formatted for tables.</summary>
     public string PreviousValueText => Previous?.ValueText ?? string.Empty;
+
+    /// <summary>When the change was made; null if that is unknown, and for the changes of a watch.</summary>
+    public DateTime? Time => Record?.Moment?.LocalDateTime;
+
+    /// <summary>The Kv user who made the change; null for the changes of a watch.</summary>
+    public string? User => Record?.User;
+
+    /// <summary>The domain account or the subject of the identity token with which the user had logged
+    /// in.</summary>
+    public string? Principal => Record?.Principal;
+
+    /// <summary>Why the change was made.</summary>
+    public string? Comment => Record?.Comment;
+
+    /// <summary>The local time, for tables.</summary>
+    public string Timestamp => KvChangeSet.TimestampOf(Time);
+
+    /// <summary>The user and the principal, for tables.</summary>
+    public string Author => Record is null ? string.Empty : KvChangeSet.AuthorOf(Record);
+
+    /// <summary>The comment on one line without control characters, for tables.</summary>
+    public string CommentText => Printable.Line(Comment ?? string.Empty);
+
+    internal ChangeRecord? Record { get; init; }
 
     /// <summary>True if this write created the key.</summary>
     public bool IsCreate => Type == KvChangeType.Put && CreateRevision == ModRevision;

@@ -1,5 +1,6 @@
 using System;
 using System.Management.Automation;
+using Kv.PowerShell.Client;
 using Kv.PowerShell.Model;
 
 // This class is here because it contains a key. It has the namespace of the other exceptions, which scripts use to catch it.
@@ -17,4 +18,31 @@ public sealed class KvConflictException : KvException
 
     /// <summary>The current key; null if it does not exist.</summary>
     public KvKey? Current { get; }
+
+    /// <summary>Completes the error of a change with its outcome and advice.</summary>
+    /// <param name="failure">The error of the client core.</param>
+    /// <param name="progress">How far the change got; null if it has written nothing.</param>
+    /// <param name="splitting">How to write a change in several revisions.</param>
+    internal static KvException Explain(KvException failure, string? progress, string splitting)
+    {
+        var outcome = progress ?? "Nothing was written.";
+        var current = failure.Failure?.Request is KeyValue row ? new KvKey(row, ValueForm.Text) : null;
+        switch (failure.Failure?.Kind)
+        {
+            case FailureKind.Conflict:
+                return new KvConflictException($"{failure.Message} {outcome}", current)
+                {
+                    RecommendedAction = "Review the keys, and run the command again.",
+                };
+            case FailureKind.KeyExists:
+                return new KvConflictException(
+                    $"{failure.Message} {outcome} Use -Force to overwrite it.", current);
+            case FailureKind.TooLarge:
+                failure.Advice = $"{outcome} {splitting}";
+                return failure;
+            default:
+                failure.Advice = progress is null ? failure.Advice : $"{failure.Advice} {progress}".Trim();
+                return failure;
+        }
+    }
 }

@@ -51,9 +51,21 @@ public class KvDifference : KvClusterItem
     private static KvKey? StateOf(KeyValue? row, ValueForm form) =>
         row is null ? null : new KvKey(row, form) { Text = () => KvText.Decode(row.Value) };
 
-    private string Shown(KvKey? row) => row is null ? string.Empty
-        : row.Value is string && CommonLength() is var common and > CommonMax ? row.Excerpt(common - CommonShown)
-        : row.ValueText;
+    private string Shown(KvKey? row)
+    {
+        if (row is null)
+        {
+            return string.Empty;
+        }
+
+        if (SecretNames.Suggest(Key, Before?.RawValue, After?.RawValue))
+        {
+            return SecretNames.Mask;
+        }
+
+        var common = row.Value is string ? CommonLength() : 0;
+        return common > CommonMax ? row.Excerpt(common - CommonShown) : row.ValueText;
+    }
 
     private int CommonLength()
     {

@@ -65,7 +65,9 @@ public abstract class KvRow : KvClusterItem
     internal bool IsClaim =>
         LeaseId != 0 && new LockEntry(_key, _value, LeaseId, CreateRevision, ModRevision).IsClaim;
 
-    private bool HasValue { get; }
+    internal byte[] RawValue => _value;
+
+    internal bool HasValue { get; }
 
     /// <summary>The value from this character on, formatted for tables.</summary>
     internal string Excerpt(int start)

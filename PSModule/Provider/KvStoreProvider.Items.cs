@@ -58,29 +58,32 @@ public sealed partial class KvStoreProvider
     /// <summary>Removes a key and, with recurse, the keys under it. Without filters, all at once.</summary>
     protected override void RemoveItem(string path, bool recurse) => With(path, item =>
     {
-        RangeRequest[] own = item.MayBeKey ? [new() { Key = item.Key }] : [];
-        RangeRequest[] below = recurse && !item.IsKeyOnly ? [Range(item.Folder, true)] : [];
-        var ranges = Filters.IsEmpty
-            ? [.. own, .. below]
-            : SelectedKeys(item, recurse).ConvertAll(static row => new RangeRequest { Key = row.Key });
-        var deletes = ranges.ConvertAll(static range =>
-            new RequestOp { DeleteRange = new() { Key = range.Key, RangeEnd = range.RangeEnd } });
-        if (deletes.Count == 0 || !ShouldProcess(item, "Remove"))
+        if (!Filters.IsEmpty)
         {
+            var selected = SelectedKeys(item, recurse).ConvertAll(static row => new Difference(row, null));
+            if (selected.Count > 0 && ShouldProcess(item, "Remove"))
+            {
+                var change = new KeyChange(selected) { IsUnconditional = true };
+                Send(item, (client, call) => client.NewWriter(maySplit: true).WriteAsync(change, call));
+            }
+
             return;
         }
 
-        foreach (var batch in Batches(deletes))
+        RangeRequest[] own = item.MayBeKey ? [new() { Key = item.Key }] : [];
+        RangeRequest[] below = recurse && !item.IsKeyOnly ? [Range(item.Folder, true)] : [];
+        var deletes = Array.ConvertAll(
+            [.. own, .. below],
+            static (RangeRequest range) =>
+                new RequestOp { DeleteRange = new() { Key = range.Key, RangeEnd = range.RangeEnd } });
+        if (deletes.Length > 0 && ShouldProcess(item, "Remove"))
         {
-            Send(item, (client, call) => client.TxnAsync(new TxnRequest { Success = [.. batch] }, call));
+            Send(item, (client, call) => client.TxnAsync(new TxnRequest { Success = deletes }, call));
         }
     });
 
     private static KvNotFoundException NotAKey(ItemPath item) =>
         new(KvErrorId.KeyNotFound, $"'{item.Text}/' is a folder, not a key.");
-
-    private static IEnumerable<IGrouping<int, T>> Batches<T>(List<T> all) =>
-        Enumerable.Range(0, all.Count).GroupBy(static i => i / KeyTransfer.PairsMax, i => all[i]);
 
     private KeyValue Put(ItemPath item, byte[] value, bool mustBeNew)
     {
@@ -94,6 +97,6 @@ public sealed partial class KvStoreProvider
         };
         var answer = Send(item, (client, call) => client.TxnAsync(request, call));
         var row = answer.Responses[answer.Responses.Length - 1].Range!.Kvs[0];
-        return answer.Succeeded || !mustBeNew ? row : throw KeyTransfer.Exists(row);
+        return answer.Succeeded || !mustBeNew ? row : throw Exists(row);
     }
 }

@@ -86,6 +86,11 @@ public sealed partial class KvStoreProvider
         Transfer(item, target, true, true);
     });
 
+    private static KvConflictException Exists(KeyValue row, string? reason = null) => new(
+        $"The key '{KvText.Decode(row.Key)}' already exists. "
+        + (reason ?? "Nothing was written. Use -Force to overwrite it."),
+        new KvKey(row, ValueForm.Text));
+
     private static KvValueException Invalid(string message) =>
         new(KvErrorId.NameInvalid, ErrorCategory.InvalidArgument, message);
 
@@ -105,8 +110,7 @@ public sealed partial class KvStoreProvider
         return isFolder && item.Names.Length > 0 ? destination.Child(item.Name) : destination;
     }
 
-    /// <summary>Copies or moves a key and the keys under it, in as few transactions as the server
-    /// allows.</summary>
+    /// <summary>Copies or moves a key and the keys under it, in one revision.</summary>
     private void Transfer(ItemPath item, ItemPath target, bool recurse, bool isMove)
     {
         var (from, to, rows) = (item.Folder, target.Folder, SelectedKeys(item, recurse));
@@ -126,21 +130,51 @@ public sealed partial class KvStoreProvider
         var pairs = rows.ConvertAll(row =>
             (row.Key, row.Key.Length < from.Length ? target.Key : [.. to, .. row.Key.Skip(from.Length)]));
         CheckTargets(target, hasContents, pairs, revisions);
-        if (pairs.Count == 0 || !ShouldProcess(item, $"{(isMove ? "Move" : "Copy")} to {target.Text}"))
+        if (pairs.Count == 0)
         {
             return;
         }
 
-        foreach (var batch in Batches(pairs))
+        var writes = ShouldProcess(item, $"{(isMove ? "Move" : "Copy")} to {target.Text}");
+        var renamings = pairs.ConvertAll(static pair => new Renaming(pair.Key, pair.Item2));
+        var written = Write(item, renamings, isMove, writes);
+        foreach (var row in written.Select(static d => d.After).OfType<KeyValue>())
         {
-            var written = Send(
-                item, (client, call) => new KeyTransfer(client, [.. batch], isMove, Force).WriteAsync(call));
-            revisions.UnionWith(written.Select(static row => row.ModRevision));
-            Array.ForEach(written, row => Emit(target.ForKey(row.Key), row));
+            revisions.Add(row.ModRevision);
+            Emit(target.ForKey(row.Key), row);
         }
     }
 
-    /// <summary>Refuses an item as a whole, before the first of its transactions.</summary>
+    /// <summary>Writes the keys, or only checks that the cluster would take them. The drive never splits a
+    /// change: after an interruption, the same command would move the rest into the new folder.</summary>
+    private List<Difference> Write(ItemPath item, List<Renaming> renamings, bool isMove, bool writes)
+    {
+        try
+        {
+            return Send(item, async (client, call) =>
+            {
+                var (writer, transfer) =
+                    (client.NewWriter(maySplit: false), new KeyTransfer(client.Core, isMove, Force));
+                if (writes)
+                {
+                    return await writer.WriteAsync(PlanAsync, call).ConfigureAwait(false);
+                }
+
+                await writer.CheckAsync(await PlanAsync().ConfigureAwait(false), call).ConfigureAwait(false);
+                return [];
+
+                Task<KeyChange> PlanAsync() => transfer.PlanAsync(renamings, call);
+            });
+        }
+        catch (KvException failure)
+        {
+            var command = isMove ? "Rename-KvKey" : "Copy-KvKey";
+            throw KvConflictException.Explain(
+                failure, null, $"To allow several revisions, use {command} with -Prefix and -NonAtomic.");
+        }
+    }
+
+    /// <summary>Refuses an item that would overwrite a key.</summary>
     private void CheckTargets(
         ItemPath target, bool recurse, List<(byte[] From, byte[] To)> pairs, SortedSet<long> revisions)
     {
@@ -154,7 +188,7 @@ public sealed partial class KvStoreProvider
                 : null;
             if (problem is not null || !Force)
             {
-                throw KeyTransfer.Exists(Row(target.ForKey(row.Key)) ?? row, problem);
+                throw Exists(Row(target.ForKey(row.Key)) ?? row, problem);
             }
         }
     }

@@ -26,6 +26,7 @@ internal sealed class GatewayNames : DefaultContractResolver
         {
             _ when member.DeclaringType == typeof(RequestOp) => "request_" + snake,
             _ when member.DeclaringType == typeof(ResponseOp) => "response_" + snake,
+            "Id" when member.DeclaringType == typeof(ApplyRequest) => snake,
             "Id" or "Ttl" => member.Name.ToUpperInvariant(),
             "IsLearner" or "ReplacedClusters" => property.PropertyName,
             "PeerUrls" => "peerURLs",

@@ -204,7 +204,7 @@ public abstract class KvConnectedCommandBase : KvCommandBase
     private protected T Send<T>(Func<KvClient, KvCall, Task<T>> request, TimeSpan timeout)
     {
         Session.FlushWrites();
-        var call = new KvCall(timeout, Stop);
+        var call = new KvCall(timeout, Stop) { Comment = (this as ICommented)?.Comment };
         try
         {
             return Wait(request(Used.Client, call));

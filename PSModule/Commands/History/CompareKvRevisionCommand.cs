@@ -44,7 +44,7 @@ public sealed class CompareKvRevisionCommand : KvConnectedCommandBase
     private void Compare()
     {
         var form = AsByteStream ? ValueForm.Bytes : ValueForm.Text;
-        foreach (var (before, after) in RowPairs.Of(Rows(Revision), Rows(ToRevision)))
+        foreach (var (before, after) in Difference.Pairs(Rows(Revision), Rows(ToRevision)))
         {
             if (before?.ModRevision != after?.ModRevision)
             {

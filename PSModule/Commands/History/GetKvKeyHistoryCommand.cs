@@ -32,17 +32,21 @@ public sealed class GetKvKeyHistoryCommand : KvConnectedCommandBase
     protected override void ProcessRecord() => ForEach(Key, key =>
     {
         var form = AsJson ? ValueForm.Json : AsByteStream ? ValueForm.Bytes : ValueForm.Text;
-        var history = Send((client, call) => KeyHistory.ReadAllAsync(client.Core, KvText.Encode(key), call));
+        var history =
+            Send((client, call) => ChangeList.ReadHistoryAsync(client.Core, KvText.Encode(key), call));
         if (history.Count == 0 && KeyAdvice.ForOne(key) is { } advice)
         {
             WriteWarning(advice);
         }
 
-        foreach (var item in history)
+        foreach (var record in history)
         {
             try
             {
-                WriteObject(new KvChange(item, form));
+                var shown =
+                    new PSObject(WithOrigin(new KvChange(record.Events[0], form) { Record = record }));
+                shown.TypeNames.Insert(0, "Kv.PowerShell.Model.KvChange#History");
+                WriteObject(shown);
             }
             catch (KvValueException failure)
             {

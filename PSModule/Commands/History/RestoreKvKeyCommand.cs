@@ -16,7 +16,7 @@ namespace Kv.PowerShell.Commands;
 /// differences, and only if the keys have not changed since the comparison.</summary>
 [Cmdlet(VerbsData.Restore, "KvKey", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High, DefaultParameterSetName = ByTime)]
 [OutputType(typeof(KvDifference))]
-public sealed class RestoreKvKeyCommand : KvConnectedCommandBase
+public sealed class RestoreKvKeyCommand : ChangeCommandBase
 {
     private const string ByTime = "AsOf";
     private const string ByRevision = "Revision";
@@ -96,48 +96,33 @@ public sealed class RestoreKvKeyCommand : KvConnectedCommandBase
             };
         }
 
-        var differences = RowPairs.Of(Rows(new RangeRequest { Key = range.Start, RangeEnd = range.End }), wanted).Where(IsDifferent).ToList();
-        RemoveTemporary(differences);
+        var stored = new RangeRequest { Key = range.Start, RangeEnd = range.End };
+        var (differences, skipped) =
+            Send((client, call) => KeyRestore.CompareAsync(client.Core, stored, wanted, call));
+        if (skipped > 0)
+        {
+            WriteWarning($"{Target}: keys skipped because their leases have ended or are newer: {skipped}.");
+        }
+
         RequireFolder(range, differences);
         if (_point?.EndsWith("incomplete", StringComparison.Ordinal) is true && differences.RemoveAll(static d => d.After is null) is > 0 and var kept)
         {
             WriteWarning(FormattableString.Invariant($"{Target}: keys not removed because the backup may have lost them: {kept}."));
         }
 
-        new KeyReview(
-            this,
-            request => Send((client, call) => client.TxnAsync(request, call)),
-            (before, after) => WithOrigin(new KvDifference(before, after, ValueForm.Text)))
-            .Apply(differences, Used.ToString(), _point is null ? Target : $"{Target} ({_point})", wanted.Length, PassThru);
+        Apply(
+            new(new(differences), _point is null ? Target : $"{Target} ({_point})", wanted.Length, PassThru));
     });
-
-    private static bool IsDifferent((KeyValue? Before, KeyValue? After) pair) =>
-        pair.Before is null || pair.After is null || pair.Before.Lease != pair.After.Lease || !pair.Before.Value.SequenceEqual(pair.After.Value);
 
     /// <summary>Checks the differences, because a key outside the folder may exist only in the earlier
     /// state.</summary>
-    private static void RequireFolder(KeyRange range, List<(KeyValue? Before, KeyValue? After)> differences)
+    private static void RequireFolder(KeyRange range, List<Difference> differences)
     {
-        var keys = differences.Select(static d => KvText.Decode((d.After ?? d.Before)!.Key));
+        var keys = differences.Select(static d => KvText.Decode(d.Key));
         if (range.FolderName is { } name
             && keys.FirstOrDefault(key => key != name && key[name.Length] != '/') is { } outsider)
         {
             throw KeyAdvice.BeyondFolder(name, "/", outsider);
-        }
-    }
-
-    /// <summary>Keys with a lease exist only as long as a client renews it. So a key whose lease has ended must not come back, and a
-    /// key that a client has created since then must stay.</summary>
-    private void RemoveTemporary(List<(KeyValue? Before, KeyValue? After)> differences)
-    {
-        // A list of all leases would need permission for all their keys.
-        var wanted = differences.Select(static d => d.After?.Lease ?? 0).Where(static id => id != 0);
-        HashSet<long> leases =
-            [.. wanted.Distinct().Where(id => Send((client, call) => client.LeaseExistsAsync(id, call)))];
-        var count = differences.RemoveAll(d => d.After is null ? d.Before!.Lease != 0 : d.After.Lease != 0 && !leases.Contains(d.After.Lease));
-        if (count > 0)
-        {
-            WriteWarning(FormattableString.Invariant($"{Target}: keys skipped because their leases have ended or are newer: {count}."));
         }
     }
 

@@ -6,15 +6,18 @@ using Kv.PowerShell.Client;
 using Kv.PowerShell.Client.Json;
 using Kv.PowerShell.Errors;
 using Kv.PowerShell.Model;
-using Kv.PowerShell.Provider;
 
 namespace Kv.PowerShell.Commands;
 
-/// <summary>Base class of the cmdlets that copy or rename keys, with one transaction for each key.</summary>
-public abstract class KeyTransferCommandBase : KvConnectedCommandBase
+/// <summary>Base class of the cmdlets that copy or rename keys. All keys of a pipeline change in one
+/// revision, at its end.</summary>
+public abstract class KeyTransferCommandBase : ChangeCommandBase
 {
     private readonly string _action;
     private readonly bool _isMove;
+    private readonly List<(KvConnection Connection, Renaming Renaming, bool IsApproved)> _items = [];
+    private KvConnection? _writing;
+    private bool _hasFailed;
 
     private protected KeyTransferCommandBase(string action, bool isMove)
     {
@@ -36,7 +39,7 @@ public abstract class KeyTransferCommandBase : KvConnectedCommandBase
     [KeyTransformation]
     public string Destination { get; set; } = string.Empty;
 
-    /// <summary>Selects all keys that begin with -Key. They are processed one by one.</summary>
+    /// <summary>Selects all keys that begin with -Key.</summary>
     [Parameter]
     [UnsetTransformation(false)]
     public SwitchParameter Prefix { get; set; }
@@ -50,42 +53,79 @@ public abstract class KeyTransferCommandBase : KvConnectedCommandBase
     [Parameter]
     public SwitchParameter PassThru { get; set; }
 
-    private protected override bool FollowsInput => true;
+    private protected override bool FollowsInput => _writing is null;
 
     /// <inheritdoc/>
-    protected override void ProcessRecord() => Try(Key, () =>
+    protected override void ProcessRecord()
     {
+        var count = _items.Count;
+        Try(Key, Add);
+        _hasFailed |= _items.Count == count;
+
+        // A watch has no end.
+        if (PipedItem is KvChange)
+        {
+            EndProcessing();
+        }
+    }
+
+    /// <inheritdoc/>
+    protected override void EndProcessing()
+    {
+        // The other items must not be written without one that has failed.
+        foreach (var cluster in _items.Where(_ => !_hasFailed).GroupBy(static item => item.Connection))
+        {
+            Use(_writing = cluster.Key);
+            var approved = cluster.Where(static item => item.IsApproved).ToList();
+            var renamings = (approved.Count > 0 ? approved : [.. cluster])
+                .ConvertAll(static item => item.Renaming);
+            Try(Key, () => Transfer(renamings, writes: approved.Count > 0));
+        }
+
+        (_writing, _hasFailed) = (null, false);
+        _items.Clear();
+    }
+
+    private void Add()
+    {
+        var (renaming, source) =
+            (new Renaming(KvText.Encode(Key), KvText.Encode(Destination)), $"key '{Key}'");
         if (Prefix)
         {
-            TransferAll(KeyRange.UserPrefix(Key, !IsPiped(nameof(Key))));
+            var range = KeyRange.UserPrefix(Key, !IsPiped(nameof(Key)));
+            RequireFolder(range);
+            (renaming, source) =
+                (new(range.Beginning, KvText.Encode(NewPrefix(range)), true), range.Description);
         }
-        else if (!Transfer(KvText.Encode(Key), KvText.Encode(Destination)))
+
+        _items.Add((Used, renaming, ShouldProcess(source, $"{_action} to '{KvText.Decode(renaming.To)}'")));
+    }
+
+    private void Transfer(List<Renaming> renamings, bool writes)
+    {
+        var (writer, transfer) = (NewWriter(), new KeyTransfer(Used.Client.Core, _isMove, Force));
+        List<Difference> written = [];
+        if (writes)
+        {
+            written = Run(writer, call => writer.WriteAsync(() => transfer.PlanAsync(renamings, call), call));
+        }
+        else
+        {
+            Check(Run(writer, call => transfer.PlanAsync(renamings, call)));
+        }
+
+        if (renamings.Count == 1 && !renamings[0].IsPrefix && transfer.Claims.Count > 0)
         {
             throw KvValueException.InvalidArgument(
                 $"The key '{Key}' is a claim on a lock or election, which only its client may write.");
         }
-    });
 
-    private void TransferAll(KeyRange range)
-    {
-        RequireFolder(range);
-        var start = range.Beginning;
-        var end = KvText.Encode(NewPrefix(range));
-        var sources = Sources(range);
-        IEnumerable<byte[]> keys = sources;
-        var common = Math.Min(start.Length, end.Length);
-        if (start.Take(common).SequenceEqual(end.Take(common)))
+        transfer.Claims.ForEach(
+            key => WriteVerbose($"Skipped the claim '{Printable.Line(KvText.Decode(key))}'."));
+        foreach (var row in written.Select(static one => one.After).OfType<KeyValue>().Where(_ => PassThru))
         {
-            // The new name of one key may be the current name of another. This order processes the other one first.
-            keys = end.Length > start.Length ? keys.OrderByDescending(static k => k.Length) : keys.OrderBy(static k => k.Length);
+            WriteObject(new KvKey(row, ValueForm.Text));
         }
-
-        using var progress = new ProgressBar(this, $"{_action} {Key} to {Destination}", sources.Length);
-        ForEach(keys, key =>
-        {
-            Transfer(key, [.. end, .. key.Skip(start.Length)]);
-            progress.Add(1);
-        });
     }
 
     /// <summary>Returns the text that replaces the prefix. A folder stays a folder, with one slash after its
@@ -105,32 +145,5 @@ public abstract class KeyTransferCommandBase : KvConnectedCommandBase
 
         var hasExtraSlash = range.FolderName is not null && Destination.Last() == '/';
         return hasExtraSlash ? Destination.Substring(0, Destination.Length - 1) : Destination;
-    }
-
-    /// <summary>Reads all keys before the first write, so that copies are not copied again.</summary>
-    private byte[][] Sources(KeyRange range)
-    {
-        var request = new RangeRequest { Key = range.Start, RangeEnd = range.End, KeysOnly = true };
-        return [.. Rows(request).Select(static row => row.Key)];
-    }
-
-    /// <summary>Returns false if the key was skipped because it is a claim.</summary>
-    private bool Transfer(byte[] from, byte[] to)
-    {
-        var transfer = new KeyTransfer(Used.Client, [(from, to)], _isMove, Force);
-        if (!Send((_, call) => transfer.ReadAsync(call)))
-        {
-            WriteVerbose($"Skipped the claim '{Printable.Line(KvText.Decode(from))}'.");
-            return false;
-        }
-
-        if (KeyBytes.Compare(from, to) != 0
-            && ShouldProcess($"key '{KvText.Decode(from)}'", $"{_action} to '{KvText.Decode(to)}'"))
-        {
-            var written = Send((_, call) => transfer.WriteAsync(call));
-            Array.ForEach(PassThru ? written : [], row => WriteObject(new KvKey(row, ValueForm.Text)));
-        }
-
-        return true;
     }
 }

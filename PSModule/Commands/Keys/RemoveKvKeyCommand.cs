@@ -9,13 +9,12 @@ using Kv.PowerShell.Model;
 
 namespace Kv.PowerShell.Commands;
 
-/// <summary>Removes keys. A key, prefix or range takes one request. The server does not support other wildcards, so keys that
-/// match them are removed one by one. Removing several keys at once asks for confirmation, like a cmdlet of high
+/// <summary>Removes keys. Removing several keys at once asks for confirmation, like a cmdlet of high
 /// impact.</summary>
 [Cmdlet(VerbsCommon.Remove, "KvKey", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.Medium,
     DefaultParameterSetName = ByKey)]
 [OutputType(typeof(KvKey))]
-public sealed class RemoveKvKeyCommand : KeySelectionCommandBase
+public sealed class RemoveKvKeyCommand : KeySelectionCommandBase, ICommented
 {
     private bool _yesToAll;
     private bool _noToAll;
@@ -28,6 +27,11 @@ public sealed class RemoveKvKeyCommand : KeySelectionCommandBase
     /// <summary>Returns the removed keys.</summary>
     [Parameter]
     public SwitchParameter PassThru { get; set; }
+
+    /// <summary>Why the change is made, such as the id of a commit. Get-KvChange shows it.</summary>
+    [Parameter]
+    [ValidateLength(0, ChangeCommandBase.CommentLengthMax)]
+    public string? Comment { get; set; }
 
     private protected override bool FollowsInput => true;
 
@@ -89,22 +93,22 @@ public sealed class RemoveKvKeyCommand : KeySelectionCommandBase
 
     private void RemoveMatching(KeyRange range)
     {
-        var keys = MatchingKeys(range);
-        if (keys.Count == 0 || !MayRemoveMany(range, keys.Count))
+        var request = new RangeRequest { Key = range.Start, RangeEnd = range.End, KeysOnly = !PassThru };
+        var rows = Rows(request).Where(row => range.Matches(row.Key)).ToList();
+        if (rows.Count == 0 || !MayRemoveMany(range, rows.Count))
         {
             return;
         }
 
-        foreach (var key in keys)
+        var change = new KeyChange(rows.ConvertAll(static row => new Difference(row, null)))
         {
-            Delete(key, null);
+            IsUnconditional = true,
+        };
+        Send((client, call) => client.NewWriter(maySplit: true).WriteAsync(change, call));
+        if (PassThru)
+        {
+            rows.ForEach(row => WriteObject(new KvKey(row, ValueForm.Text)));
         }
-    }
-
-    private List<byte[]> MatchingKeys(KeyRange range)
-    {
-        var request = new RangeRequest { Key = range.Start, RangeEnd = range.End, KeysOnly = true };
-        return [.. Rows(request).Select(static row => row.Key).Where(range.Matches)];
     }
 
     /// <summary>ShouldProcess has medium impact, as is right for single keys. This adds the confirmation of a high impact, if the

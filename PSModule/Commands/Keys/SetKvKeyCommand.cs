@@ -13,7 +13,7 @@ namespace Kv.PowerShell.Commands;
 [Cmdlet(VerbsCommon.Set, "KvKey", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.Low,
     DefaultParameterSetName = "Always")]
 [OutputType(typeof(KvKey))]
-public sealed class SetKvKeyCommand : KvConnectedCommandBase
+public sealed class SetKvKeyCommand : KvConnectedCommandBase, ICommented
 {
     private long _ownLease;
     private KvSession? _session;
@@ -89,6 +89,11 @@ public sealed class SetKvKeyCommand : KvConnectedCommandBase
     [Parameter]
     public SwitchParameter PassThru { get; set; }
 
+    /// <summary>Why the change is made, such as the id of a commit. Get-KvChange shows it.</summary>
+    [Parameter]
+    [ValidateLength(0, ChangeCommandBase.CommentLengthMax)]
+    public string? Comment { get; set; }
+
     /// <summary>True if the command names one key and receives its value.</summary>
     private bool HasOneTarget => _isValuePiped && IsTyped(nameof(Key));
 
@@ -127,7 +132,7 @@ public sealed class SetKvKeyCommand : KvConnectedCommandBase
 
         if (MyInvocation.ExpectingInput && !IsGuarded && !PassThru && Batch != 1)
         {
-            _call = new KvCall(GivenTimeout ?? Used.OperationTimeout, Stop);
+            _call = new KvCall(GivenTimeout ?? Used.OperationTimeout, Stop) { Comment = Comment };
             _queue = new PutQueue(
                 Used.Client,
                 _call,

@@ -13,7 +13,7 @@ namespace Kv.PowerShell.Commands;
 /// <summary>Computes a key's new value from its current one, and starts again after a conflict.</summary>
 [Cmdlet(VerbsData.Update, "KvKey", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.Low)]
 [OutputType(typeof(KvKey))]
-public sealed class UpdateKvKeyCommand : KvConnectedCommandBase
+public sealed class UpdateKvKeyCommand : KvConnectedCommandBase, ICommented
 {
     private const int PauseMaxMs = 250;
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
@@ -51,6 +51,11 @@ public sealed class UpdateKvKeyCommand : KvConnectedCommandBase
     /// <summary>Returns the key with its new value.</summary>
     [Parameter]
     public SwitchParameter PassThru { get; set; }
+
+    /// <summary>Why the change is made, such as the id of a commit. Get-KvChange shows it.</summary>
+    [Parameter]
+    [ValidateLength(0, ChangeCommandBase.CommentLengthMax)]
+    public string? Comment { get; set; }
 
     private protected override bool FollowsInput => true;
 

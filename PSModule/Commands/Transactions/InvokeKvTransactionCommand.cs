@@ -12,7 +12,7 @@ namespace Kv.PowerShell.Commands;
 [Cmdlet(VerbsLifecycle.Invoke, "KvTransaction", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.Low,
     DefaultParameterSetName = "Parts")]
 [OutputType(typeof(KvTransactionResult))]
-public sealed class InvokeKvTransactionCommand : KvConnectedCommandBase
+public sealed class InvokeKvTransactionCommand : KvConnectedCommandBase, ICommented
 {
     private readonly List<KvOperation> _then = [];
 
@@ -45,6 +45,11 @@ public sealed class InvokeKvTransactionCommand : KvConnectedCommandBase
     /// <summary>Parses values as JSON and returns the objects.</summary>
     [Parameter]
     public SwitchParameter AsJson { get; set; }
+
+    /// <summary>Why the change is made, such as the id of a commit. Get-KvChange shows it.</summary>
+    [Parameter]
+    [ValidateLength(0, ChangeCommandBase.CommentLengthMax)]
+    public string? Comment { get; set; }
 
     private ValueForm Form => AsJson ? ValueForm.Json : AsByteStream ? ValueForm.Bytes : ValueForm.Text;
 

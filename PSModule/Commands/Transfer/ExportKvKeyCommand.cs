@@ -196,7 +196,7 @@ public sealed class ExportKvKeyCommand : KvConnectedCommandBase
         long expiring = 0;
         while (Send((_, call) => pager.NextAsync(call)) is { } page)
         {
-            foreach (var row in page.Where(row => range.Matches(row.Key) && !LockKeys.IsClaim(row)))
+            foreach (var row in page.Where(row => range.Matches(row.Key) && !LockQueue.IsClaim(row)))
             {
                 if (row.Lease != 0 && !IncludeLeased)
                 {

@@ -8,12 +8,16 @@ using Kv.PowerShell.Model;
 
 namespace Kv.PowerShell.Commands;
 
-/// <summary>Writes keys from files, in transactions of many keys. All files are checked before the first key
-/// is written.</summary>
+/// <summary>Writes the keys of files in one revision.</summary>
 [Cmdlet(VerbsData.Import, "KvKey", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.Medium, DefaultParameterSetName = ByPath)]
 [OutputType(typeof(KvExport))]
 public sealed class ImportKvKeyCommand : KeyFileCommandBase
 {
+    /// <summary>The size of the parts of an export that is too large for one revision.</summary>
+    private const int PartKeysMax = 10_000;
+
+    private const int PartBytesMax = 16 << 20;
+
     /// <summary>The prefix to add to each key.</summary>
     [Parameter]
     [ValidateNotNullOrEmpty]
@@ -30,96 +34,104 @@ public sealed class ImportKvKeyCommand : KeyFileCommandBase
         var prefix = new KeyPrefix(Prefix, Separator);
         if (Files.Count == 1 && KeyFile.Find(Files[0], Format, Separator) is { IsExact: true } export)
         {
-            // The first pass checks the file, which may be too large for the memory.
-            var total = export.ReadExact(WriteWarning).LongCount();
-            var rows = export.ReadExact(static _ => { })
-                .Select(row => FileEntry.Row(prefix.KeyOf(KvText.Decode(row.Key)), row.Value));
-            Import(export, total, () => Write(rows, export.FullName, total));
-            return;
+            ImportExact(export, prefix);
         }
-
-        var layers = ReadLayers((_, name) => prefix.KeyOf(name));
-        var byFile = layers.Rows().ToLookup(static one => one.Path, static one => one.Row);
-        foreach (var file in layers.Files)
+        else if (Files.Count > 0)
         {
-            var rows = byFile[file.FullName].ToList();
-            Import(file, rows.Count, () => WriteLayer(rows, file.FullName, layers));
+            ImportLayers(ReadLayers((_, name) => prefix.KeyOf(name)));
         }
     }));
 
-    private void Import(KeyFile file, long total, Func<long> write)
+    private static IEnumerable<List<KeyValue>> Parts(IEnumerable<KeyValue> rows, bool isWhole)
     {
-        if (ShouldProcess(Used.ToString(), $"Import {total} keys of {file.FullName}"))
-        {
-            WriteObject(new KvExport(file.FullName, write(), file.Revision));
-        }
-    }
-
-    /// <summary>Replaces each stored list as a whole, or with -IfAbsent keeps it as a whole.</summary>
-    private long WriteLayer(List<KeyValue> rows, string path, KeyLayers layers)
-    {
-        var items = layers.ReplacedRanges()
-            .Where(list => list.Path == path)
-            .SelectMany(list => Rows(list.Range with { KeysOnly = true }))
-            .Where(row => row.Lease == 0 && layers.Replaces(KvText.Decode(row.Key)))
-            .ToList();
-        if (IfAbsent)
-        {
-            HashSet<string?> stored = [.. items.Select(ListOf).OfType<string>()];
-            return Write(rows.Where(row => !stored.Contains(ListOf(row))), path, rows.Count);
-        }
-
-        var written = Write(rows, path, rows.Count);
-        var surplus = items.Where(row => !layers.Values.ContainsKey(KvText.Decode(row.Key)));
-        new KeySync(request => Send((client, call) => client.TxnAsync(request, call)), static (_, _) => { })
-            .Write([.. surplus.Select(static row => (row, (KeyValue?)null))]);
-        return written;
-
-        string? ListOf(KeyValue row) => layers.ListOf(KvText.Decode(row.Key));
-    }
-
-    private long Write(IEnumerable<KeyValue> rows, string path, long total)
-    {
-        using var progress = new ProgressBar(this, $"Importing {path}", total);
-        var call = new KvCall(GivenTimeout ?? Used.OperationTimeout, Stop);
-        var queue = new PutQueue(
-            Used.Client, call, PutQueue.RowsDefault, PutQueue.Patience, stopsAtFailure: true)
-        {
-            KeepsLeases = true,
-        };
-        Session.FlushWrites();
-        long written = 0;
+        Dictionary<string, KeyValue> part = [];
+        long bytes = 0;
         foreach (var row in rows)
         {
-            var put = new PutRequest { Key = row.Key, Value = row.Value };
-            if (IfAbsent)
+            part[KvText.Decode(row.Key)] = row;
+            bytes += row.Key.Length + row.Value.Length;
+            if (!isWhole && (part.Count >= PartKeysMax || bytes >= PartBytesMax))
             {
-                written += TryCreate(put) ? 1 : 0;
+                yield return Sorted();
+                (part, bytes) = ([], 0);
             }
-            else if (queue.TryAdd(put))
-            {
-                written++;
-                WriteNotes(call);
-            }
-            else
-            {
-                break;
-            }
-
-            progress.Add(1);
         }
 
-        queue.Flush();
-        WriteNotes(call);
-        return queue.TryTakeFailure(out _, out var failure) ? throw failure! : written;
+        yield return Sorted();
+
+        List<KeyValue> Sorted() => [.. part.Values.OrderBy(static row => row.Key, KeyBytes.Order)];
     }
 
-    /// <summary>Writes a key unless it exists.</summary>
-    private bool TryCreate(PutRequest put) => Send((client, call) => client.TxnAsync(
-        new TxnRequest
+    /// <summary>Reads the file several times, because it may be too large for the memory.</summary>
+    private void ImportExact(KeyFile export, KeyPrefix prefix)
+    {
+        var (total, bytes) = Rows(WriteWarning).Aggregate(
+            (Keys: 0L, Bytes: 0L),
+            static (sum, row) => (sum.Keys + 1, sum.Bytes + row.Key.Length + row.Value.Length));
+        var (writer, limit) = (NewWriter(), KeyChange.ExceededLimit(total, bytes));
+        if (limit is not null && !NonAtomic)
         {
-            Compare = [Compare.CreatedAt(put.Key, 0)],
-            Success = [new RequestOp { Put = put }],
-        },
-        call)).Succeeded;
+            Run<bool>(writer, _ => throw ChangeCall.TooLarge(Used.Client.Core, limit));
+        }
+
+        var parts = Parts(Rows(static _ => { }), isWhole: limit is null);
+        var writes = ShouldProcess(Used.ToString(), $"Import {total} keys of {export.FullName}");
+        foreach (var part in parts.Where(_ => !writes || limit is not null))
+        {
+            Check(Run(writer, call => PlanAsync(part, null, call)));
+        }
+
+        if (writes)
+        {
+            writer.Total = total;
+            var written = parts.Sum(part => (long)Write(writer, part, null).Count);
+            WriteObject(new KvExport(export.FullName, written, export.Revision));
+        }
+
+        IEnumerable<KeyValue> Rows(Action<string> warn) =>
+            export.ReadExact(warn)
+                .Select(row => FileEntry.Row(prefix.KeyOf(KvText.Decode(row.Key)), row.Value));
+    }
+
+    private void ImportLayers(KeyLayers layers)
+    {
+        var (writer, rows) = (NewWriter(), layers.Rows().Select(static one => one.Row).ToList());
+        if (!ShouldProcess(Used.ToString(), $"Import {rows.Count} keys of {string.Join(", ", Files)}"))
+        {
+            Check(Run(writer, call => PlanAsync(rows, layers, call)));
+            return;
+        }
+
+        var byFile = Write(writer, rows, layers).Where(static one => one.After is not null)
+            .ToLookup(one => layers.Values[KvText.Decode(one.Key)].Path);
+        layers.Files.ForEach(
+            file => WriteObject(new KvExport(file.FullName, byFile[file.FullName].Count(), file.Revision)));
+    }
+
+    private List<Difference> Write(ChangeWriter writer, List<KeyValue> rows, KeyLayers? layers) =>
+        Run(writer, call => writer.WriteAsync(() => PlanAsync(rows, layers, call), call));
+
+    /// <summary>Replaces each stored list as a whole, or with -IfAbsent keeps it as a whole. Existing keys
+    /// keep their leases.</summary>
+    private async Task<KeyChange> PlanAsync(List<KeyValue> rows, KeyLayers? layers, KvCall call)
+    {
+        var ranges = rows.Select(static row => new RangeRequest { Key = row.Key })
+            .Concat(layers?.ReplacedRanges() ?? [])
+            .Select(static range => range with { KeysOnly = true });
+        var stored = await new KeyReader(Used.Client.Core, call).ReadAsync(ranges).ConfigureAwait(false);
+        var pairs = Difference.Pairs(stored, rows).ToList();
+        if (IfAbsent)
+        {
+            HashSet<string> lists = [.. pairs.Where(IsReplaced).Select(ListOf).OfType<string>()];
+            return new(pairs.FindAll(one => one.Before is null && !lists.Contains(ListOf(one)!)));
+        }
+
+        pairs.ForEach(static one => one.After?.Lease = one.Before?.Lease ?? 0);
+        return new(pairs.FindAll(one => one.After is not null || IsReplaced(one)));
+
+        string? ListOf(Difference one) => layers?.ListOf(KvText.Decode(one.Key));
+
+        bool IsReplaced(Difference one) =>
+            one.Before is { Lease: 0 } && layers?.Replaces(KvText.Decode(one.Key)) == true;
+    }
 }

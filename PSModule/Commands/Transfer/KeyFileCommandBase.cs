@@ -9,7 +9,7 @@ using Kv.PowerShell.Model;
 namespace Kv.PowerShell.Commands;
 
 /// <summary>Base class of the cmdlets that read files with keys.</summary>
-public abstract class KeyFileCommandBase : KvConnectedCommandBase
+public abstract class KeyFileCommandBase : ChangeCommandBase
 {
     private protected const string ByPath = "Path";
     private protected const string ByLiteralPath = "LiteralPath";

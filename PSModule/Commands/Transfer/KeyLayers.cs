@@ -17,12 +17,10 @@ internal sealed record KeyLayer(KeyFile File, List<FileEntry> Entries)
 
 internal sealed class KeyLayers(string separator)
 {
-    public static readonly Comparer<byte[]> ByteOrder = Comparer<byte[]>.Create(KeyBytes.Compare);
-
     private readonly HashSet<string> _skipped = [];
 
-    /// <summary>The keys that a file sets to null, with that file.</summary>
-    private readonly Dictionary<string, string> _nulls = [];
+    /// <summary>The keys that a file sets to null.</summary>
+    private readonly HashSet<string> _nulls = [];
 
     /// <summary>The names of the resulting lists, with their files.</summary>
     private readonly Dictionary<string, string> _lists = [];
@@ -54,30 +52,30 @@ internal sealed class KeyLayers(string separator)
     /// <summary>The resulting keys in the store's order, with their files.</summary>
     public IEnumerable<(KeyValue Row, string Path)> Rows() => Values
         .Select(static value => (Row: FileEntry.Row(value.Key, value.Value.Value), value.Value.Path))
-        .OrderBy(static value => value.Row.Key, ByteOrder);
+        .OrderBy(static value => value.Row.Key, KeyBytes.Order);
 
     /// <summary>The outermost list of which a key is an item, or a part of an item; otherwise null.</summary>
     public string? ListOf(string key) =>
         Parents(key).FirstOrDefault(name => _lists.ContainsKey(name) && IsItem(key, name));
 
-    /// <summary>The ranges for the items of the outermost lists and for the nulls, with their files.</summary>
-    public IEnumerable<(RangeRequest Range, string Path)> ReplacedRanges()
+    /// <summary>The ranges for the items of the outermost lists and for the nulls.</summary>
+    public IEnumerable<RangeRequest> ReplacedRanges()
     {
         foreach (var list in _lists.Where(list => ListOf(list.Key) is null))
         {
             var start = KvText.Encode(list.Key + separator);
-            yield return (new() { Key = [.. start, (byte)'0'], RangeEnd = [.. start, '9' + 1] }, list.Value);
+            yield return new() { Key = [.. start, (byte)'0'], RangeEnd = [.. start, '9' + 1] };
         }
 
-        foreach (var key in _nulls.Where(key => ListOf(key.Key) is null && !Values.ContainsKey(key.Key)))
+        foreach (var key in _nulls)
         {
-            yield return (new() { Key = KvText.Encode(key.Key) }, key.Value);
+            yield return new() { Key = KvText.Encode(key) };
         }
     }
 
     /// <summary>Whether a stored key must go unless it has a value in the files, even without
     /// -Delete.</summary>
-    public bool Replaces(string key) => _nulls.ContainsKey(key) || ListOf(key) is not null;
+    public bool Replaces(string key) => _nulls.Contains(key) || ListOf(key) is not null;
 
     /// <summary>Whether a key belongs to a file or subfolder that was not read.</summary>
     public bool IsSkipped(string key) => _skipped.Count > 0 && Names(key).Any(_skipped.Contains);
@@ -107,7 +105,7 @@ internal sealed class KeyLayers(string separator)
             }
             else if (kind == EntryKind.Null)
             {
-                _nulls[key] = file.Path;
+                _nulls.Add(key);
             }
             else if (kind == EntryKind.Skipped)
             {

@@ -1,4 +1,5 @@
 using System;
+using System.Collections;
 using System.Collections.Generic;
 using System.Linq;
 using System.Management.Automation;
@@ -9,25 +10,53 @@ using Kv.PowerShell.Model;
 
 namespace Kv.PowerShell.Commands;
 
-/// <summary>Updates keys to match files. Reads and compares all files before the first write, then writes only the differences,
+/// <summary>Updates keys to match files, piped keys or a plan. Writes only the differences, in one revision,
 /// and only if the keys have not changed since the comparison.</summary>
 [Cmdlet(VerbsData.Sync, "KvKey", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.Medium, DefaultParameterSetName = ByPath)]
 [OutputType(typeof(KvFileDifference))]
 public sealed class SyncKvKeyCommand : KeyFileCommandBase
 {
+    private const string ByRow = "InputObject";
+    private const string ByPlan = "Plan";
+
+    private PipedKeys? _piped;
+
+    /// <summary>Keys from Get-KvKey, usually of another cluster. They must begin with -Prefix.</summary>
+    [Parameter(Mandatory = true, ParameterSetName = ByRow, ValueFromPipeline = true)]
+    [ValidateNotNull]
+    public KvKey[] InputObject { get; set; } = [];
+
+    /// <summary>Applies exactly the differences that -OutPlan has saved in this file.</summary>
+    [Parameter(Mandatory = true, ParameterSetName = ByPlan, ValueFromPipelineByPropertyName = true)]
+    [ValidateNotNullOrEmpty]
+    public string? Plan { get; set; }
+
+    /// <summary>Saves the differences in this file and returns them, instead of writing them.</summary>
+    [Parameter(ParameterSetName = ByPath)]
+    [Parameter(ParameterSetName = ByLiteralPath)]
+    [Parameter(ParameterSetName = ByRow)]
+    [ValidateNotNullOrEmpty]
+    public string? OutPlan { get; set; }
+
     /// <summary>The prefix to add to each key. Other keys are never changed.</summary>
-    [Parameter(Position = 1)]
+    [Parameter(Position = 1, ParameterSetName = ByPath)]
+    [Parameter(Position = 1, ParameterSetName = ByLiteralPath)]
+    [Parameter(Position = 1, ParameterSetName = ByRow)]
     [ArgumentCompleter(typeof(KvKeyCompleter))]
     [KeyTransformation]
     public string Prefix { get; set; } = string.Empty;
 
     /// <summary>Removes the keys with -Prefix that are not in the files.</summary>
-    [Parameter]
+    [Parameter(ParameterSetName = ByPath)]
+    [Parameter(ParameterSetName = ByLiteralPath)]
+    [Parameter(ParameterSetName = ByRow)]
     [UnsetTransformation(false)]
     public SwitchParameter Delete { get; set; }
 
     /// <summary>Also changes and removes keys with a lease, such as locks. A changed key loses its lease.</summary>
-    [Parameter]
+    [Parameter(ParameterSetName = ByPath)]
+    [Parameter(ParameterSetName = ByLiteralPath)]
+    [Parameter(ParameterSetName = ByRow)]
     [UnsetTransformation(false)]
     public SwitchParameter IncludeLeased { get; set; }
 
@@ -39,6 +68,16 @@ public sealed class SyncKvKeyCommand : KeyFileCommandBase
     protected override void BeginProcessing()
     {
         base.BeginProcessing();
+        _piped = new((IList)GetVariableValue("global:Error"));
+        if (OutPlan is not null && !IsTyped(nameof(Prefix)))
+        {
+            const string Message =
+                "-OutPlan needs a -Prefix, below which nothing may change until the plan is applied.";
+            End(
+                new KvValueException(KvErrorId.ParameterConflict, ErrorCategory.InvalidArgument, Message),
+                OutPlan);
+        }
+
         if (string.IsNullOrEmpty(Prefix) && IsTyped(nameof(Prefix)))
         {
             End(KvValueException.InvalidArgument("The prefix is empty. Omit it to use none."), null);
@@ -54,12 +93,48 @@ public sealed class SyncKvKeyCommand : KeyFileCommandBase
     }
 
     /// <inheritdoc/>
+    protected override void ProcessRecord()
+    {
+        if (ParameterSetName == ByRow)
+        {
+            OrEnd(null, () => Array.ForEach(InputObject, key => _piped!.Add(key, IncludeLeased)));
+        }
+        else if (ParameterSetName == ByPlan)
+        {
+            OrEnd(Plan, () => ApplyPlan(FullPath(Plan!)));
+        }
+        else
+        {
+            base.ProcessRecord();
+        }
+    }
+
+    /// <inheritdoc/>
     protected override void EndProcessing()
     {
-        var target = string.Join(", ", Files);
+        if (Plan is not null)
+        {
+            return;
+        }
+
+        if (Files.Count == 0)
+        {
+            OrEnd(null, SyncPiped);
+        }
+        else
+        {
+            OrEnd(string.Join(", ", Files), SyncFiles);
+        }
+    }
+
+    private static KvFileDifference Describe(Difference one, string? source) =>
+        new(one.Before, one.After, source);
+
+    private void OrEnd(string? target, Action act)
+    {
         try
         {
-            Sync(target);
+            Reading(act);
         }
         catch (KvException failure)
         {
@@ -67,12 +142,32 @@ public sealed class SyncKvKeyCommand : KeyFileCommandBase
         }
     }
 
-    private void Sync(string target)
+    private void SyncFiles()
     {
         var prefix = new KeyPrefix(Prefix, Separator);
-        var layers = ReadLayers((file, key) => file.IsExact ? RequirePrefix(file, key) : prefix.KeyOf(key));
-        KeyValue[] wanted = [.. layers.Rows().Select(static one => one.Row)];
-        if (Delete && wanted.Length == 0)
+        var layers =
+            ReadLayers((file, key) => file.IsExact ? RequirePrefix(file.FullName, key) : prefix.KeyOf(key));
+        Sync(
+            string.Join(", ", Files), [.. layers.Rows().Select(static one => one.Row)], layers,
+            layers.IsSkipped);
+    }
+
+    private void SyncPiped()
+    {
+        const string Target = "the piped keys";
+        var wanted = _piped!.Complete();
+        wanted.ForEach(row => RequirePrefix("The pipeline", KvText.Decode(row.Key)));
+        foreach (var key in _piped.Skipped)
+        {
+            WriteVerbose($"Skipped the piped key '{Printable.Line(key)}' because it has a lease.");
+        }
+
+        Sync(Target, wanted, new(Separator), _piped.Skipped.Contains);
+    }
+
+    private void Sync(string target, List<KeyValue> wanted, KeyLayers layers, Func<string, bool> isSkipped)
+    {
+        if (Delete && wanted.Count == 0)
         {
             throw new KvValueException(
                 KvErrorId.ExportInvalid, ErrorCategory.InvalidData, $"{target}: no keys found, so nothing was removed.")
@@ -81,55 +176,98 @@ public sealed class SyncKvKeyCommand : KeyFileCommandBase
             };
         }
 
-        var differences = Differences(wanted, layers);
+        var scope = KvText.Encode(ScopeOf(wanted));
+        var stored = Send((client, call) =>
+        {
+            // Otherwise only the wanted keys and the stored items of their lists matter.
+            var reader = new KeyReader(client.Core, call);
+            return Delete || OutPlan is not null
+                ? reader.ReadAsync(KeyBytes.PrefixRange(scope))
+                : reader.ReadAsync(
+                    wanted.Select(static row => new RangeRequest { Key = row.Key })
+                        .Concat(layers.ReplacedRanges()));
+        });
+        var differences = Difference.Pairs(stored, wanted).Where(IsDifferent).ToList();
         var skipped = IncludeLeased ? 0 : SpareLeased(differences);
-        new KeyReview(
-            this,
-            request => Send((client, call) => client.TxnAsync(request, call)),
-            (before, after) => WithOrigin(
-                new KvFileDifference(before, after, after is null ? null : SourceOf(after))))
-            .Apply(differences, Used.ToString(), target, wanted.Length - skipped, PassThru);
-
-        string SourceOf(KeyValue row) => layers.Values[KvText.Decode(row.Key)].Path;
-    }
-
-    private List<(KeyValue? Before, KeyValue? After)> Differences(KeyValue[] wanted, KeyLayers layers)
-    {
-        // Without -Delete, only the keys of the files and the stored items of their lists matter.
-        var ranges = wanted
-            .Where(row => layers.ListOf(KvText.Decode(row.Key)) is null)
-            .Select(static row => new RangeRequest { Key = row.Key })
-            .Concat(layers.ReplacedRanges().Select(static list => list.Range))
-            .OrderBy(static range => range.Key, KeyLayers.ByteOrder)
-            .ToList();
-        try
+        var review = new Review(new(differences), target, wanted.Count - skipped, PassThru)
         {
-            return [.. RowPairs.Of(Stored(ranges), wanted).Where(IsDifferent)];
+            Describe = one => Describe(one, SourceOf(one)),
+        };
+        if (OutPlan is null)
+        {
+            Apply(review);
         }
-        catch (KvException denied) when (denied.ErrorId == KvErrorId.PermissionDenied && !Delete)
+        else
         {
-            // The single range also covers the keys between those of the files.
-            var stored = ranges.SelectMany(range => Rows(range)).GroupBy(static r => KvText.Decode(r.Key));
-            return [.. RowPairs.Of(stored.Select(static same => same.First()), wanted).Where(IsDifferent)];
+            SavePlan(
+                FullPath(OutPlan), review, SyncPlan.Of(Used.Client.Cluster.Id, scope, stored, review.Change));
         }
 
-        bool IsDifferent((KeyValue? Before, KeyValue? After) pair)
+        string? SourceOf(Difference one) =>
+            layers.Values.TryGetValue(KvText.Decode(one.Key), out var value) ? value.Path : null;
+
+        bool IsDifferent(Difference one)
         {
-            if (pair.After is not null)
+            if (one.After is not null)
             {
-                return pair.Before is null || !pair.Before.Value.SequenceEqual(pair.After.Value);
+                return one.ChangesValue;
             }
 
-            var key = KvText.Decode(pair.Before!.Key);
-            return (Delete || layers.Replaces(key)) && !layers.IsSkipped(key);
+            var key = KvText.Decode(one.Key);
+            return (Delete || layers.Replaces(key)) && !isSkipped(key);
         }
+    }
+
+    /// <summary>The prefix app means the folder app/, unless a wanted key is outside that.</summary>
+    private string ScopeOf(List<KeyValue> wanted)
+    {
+        var folder = KeyRange.IsFolderName(Prefix) ? Prefix + Separator : Prefix;
+        var isInside =
+            wanted.TrueForAll(row => KvText.Decode(row.Key).StartsWith(folder, StringComparison.Ordinal));
+        return isInside && !Delete ? folder : Prefix;
+    }
+
+    private void SavePlan(string path, Review review, SyncPlan plan)
+    {
+        Emit(review, review.Change.Differences);
+        Check(review.Change, isForOtherUser: true);
+        if (ShouldProcess(path, "Save the plan"))
+        {
+            WriteFile(path, mayReplace: true, part =>
+            {
+                File.WriteAllBytes(part, GatewayJson.Write(plan));
+                return true;
+            });
+            Say($"Saved the plan for {Used}: {review.Summary}.");
+        }
+    }
+
+    private void ApplyPlan(string path)
+    {
+        var (plan, writer, client) = (SyncPlan.Read(path), NewWriter(), Used.Client.Core);
+        var change = Run(writer, call => plan.VerifyAsync(client, call));
+        var review = new Review(change, $"the plan {path}", plan.Puts.Length + plan.Deletes.Length, PassThru)
+        {
+            Describe = static one => Describe(one, null),
+        };
+
+        // A claim may come or go between the check and the write, so a conflict repeats the check.
+        var isFirst = true;
+        Apply(review, () => Run(writer, call => writer.WriteAsync(
+            () =>
+            {
+                var planning = isFirst ? Task.FromResult(change) : plan.VerifyAsync(client, call);
+                isFirst = false;
+                return planning;
+            },
+            call)));
     }
 
     /// <summary>Drops the differences of keys with a lease, which belong to running programs. Returns how many of these keys are in
     /// the files.</summary>
-    private int SpareLeased(List<(KeyValue? Before, KeyValue? After)> differences)
+    private int SpareLeased(List<Difference> differences)
     {
-        var leased = differences.FindAll(IsLeased);
+        var leased = differences.FindAll(static one => one.HadLease);
         foreach (var (before, after) in leased)
         {
             // Locks next to the settings are normal, but a value that is not deployed needs attention.
@@ -137,31 +275,14 @@ public sealed class SyncKvKeyCommand : KeyFileCommandBase
             write($"Skipped the key '{Printable.Line(KvText.Decode(before!.Key))}' because it has a lease. To include it, add -IncludeLeased.");
         }
 
-        differences.RemoveAll(IsLeased);
+        differences.RemoveAll(static one => one.HadLease);
         return leased.Count(static d => d.After is not null);
-
-        static bool IsLeased((KeyValue? Before, KeyValue? After) difference) => difference.Before is { Lease: not 0 };
     }
 
-    /// <summary>The format Exact has full keys, so -Prefix only limits which keys may change.</summary>
-    private string RequirePrefix(KeyFile file, string key) => key.StartsWith(Prefix, StringComparison.Ordinal)
+    /// <summary>Piped keys and the format Exact have full names, so -Prefix only limits which keys may
+    /// change.</summary>
+    private string RequirePrefix(string source, string key) =>
+        key.StartsWith(Prefix, StringComparison.Ordinal)
         ? key
-        : throw KeyFile.Invalid($"{file.FullName}: the key '{key}' does not begin with '{Prefix}'.");
-
-    /// <summary>Reads the stored keys at one revision: all with -Prefix, or one range that covers the given
-    /// ones.</summary>
-    private IEnumerable<KeyValue> Stored(List<RangeRequest> ranges)
-    {
-        if (Delete)
-        {
-            var all = KeyRange.Prefix(Prefix);
-            return Rows(new RangeRequest { Key = all.Start, RangeEnd = all.End });
-        }
-
-        var end = ranges
-            .Select(static byte[] (r) => r.RangeEnd is { Length: > 0 } last ? last : [.. r.Key, 0])
-            .OrderBy(static key => key, KeyLayers.ByteOrder)
-            .LastOrDefault();
-        return end is null ? [] : Rows(new RangeRequest { Key = ranges[0].Key, RangeEnd = end });
-    }
+        : throw KeyFile.Invalid($"{source}: the key '{key}' does not begin with '{Prefix}'.");
 }

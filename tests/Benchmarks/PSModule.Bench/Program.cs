@@ -12,7 +12,7 @@ var (module, kvnode, folder) = (args[0], args[1], args[2]);
 const int Requests = 2_000;
 const int Piped = 10_000;
 const int Streamed = 100_000;
-const int Filed = 200_000;
+const int Filed = 100_000;
 
 // The first import loads the engine's parts too; a person has those when the prompt is there.
 using var warm = RunspaceFactory.CreateRunspace(InitialSessionState.CreateDefault2());
@@ -30,6 +30,7 @@ try
     PipedIn();
     StreamedOut();
     InFiles();
+    ManyKeys();
     Stopped();
 }
 finally
@@ -123,6 +124,51 @@ void InFiles()
         Measure($"{Filed} keys in from {format}", "Import-KvKey $a", file);
         Measure($"{Filed} keys out to {format}", "Export-KvKey $a -Prefix file/ -Force", file);
         Run(warm, "Remove-KvKey file/ -Prefix -Force");
+    }
+}
+
+void ManyKeys()
+{
+    (string Name, string Script)[] commands =
+    [
+        ("Import-KvKey", "$null = Import-KvKey $a -Prefix many/"),
+        ("Sync-KvKey", "Sync-KvKey $b many/ -Delete"),
+        ("Undo-KvChange", "Get-KvChange many/ | Select-Object -First 1 | Undo-KvChange"),
+        ("Sync-KvKey -OutPlan", "$null = Sync-KvKey $b many/ -Delete -OutPlan \"$b.plan\""),
+        ("Sync-KvKey -Plan", "Sync-KvKey -Plan \"$b.plan\"; $synced = (Get-KvKey many/k1).ModRevision"),
+        ("Copy-KvKey", "Copy-KvKey many/ copied/ -Prefix"),
+        ("Rename-KvKey", "Rename-KvKey many/ renamed/ -Prefix"),
+        ("Restore-KvKey", "Restore-KvKey many/ -Revision $synced -Confirm:$false"),
+        ("Copy-Item", "Copy-Item bench:/many bench:/second -Recurse"),
+        ("Move-Item", "Move-Item bench:/second bench:/third"),
+        ("Remove-KvKey", "Remove-KvKey third/k?* -Force"),
+    ];
+    Run(warm, "Remove-KvKey * -Force; $null = New-PSDrive bench KvStore ''");
+    using var node = Process.GetProcessById((int)Run(warm, "(Get-KvNode bench-n1).ProcessId")[0].BaseObject);
+    // The first round compiles the code.
+    foreach (var (count, isShown) in new[] { (2_000, false), (2_000, true), (20_000, true) })
+    {
+        var (first, second) = (Path.Combine(folder, "first.env"), Path.Combine(folder, "second.env"));
+        File.WriteAllLines(first, Enumerable.Range(0, count).Select(static i => $"k{i}=first{i}"));
+        File.WriteAllLines(second, Enumerable.Range(0, count).Select(static i => $"k{i}=second{i}"));
+        foreach (var (name, script) in commands)
+        {
+            GC.Collect();
+            var before = CpuTime();
+            Run(warm, script, first, second);
+            if (isShown)
+            {
+                Show($"CPU time of {name}, {count} keys", (CpuTime() - before).TotalMilliseconds, "ms");
+            }
+        }
+
+        Run(warm, "Remove-KvKey * -Force");
+    }
+
+    TimeSpan CpuTime()
+    {
+        node.Refresh();
+        return Environment.CpuUsage.TotalTime + node.TotalProcessorTime;
     }
 }
 

@@ -22,10 +22,11 @@ Describe 'A pipeline' -Tag Extended {
     }
 
     It 'changes the keys with -Apply, and nothing the second time' {
-        $null = Invoke-Pipeline './kv.ps1 -Apply'
+        $null = Invoke-Pipeline '$env:COMMIT = ''4f2a''; ./kv.ps1 -Apply'
         $LASTEXITCODE | Should -Be 0
         (Get-KvKey app/ -Prefix).Key | Should -Be 'app/db/host'
         (Get-KvKey app/db/host).Value | Should -Be 'new'
+        (Get-KvChange app/ | Select-Object -First 1).Comment | Should -Be 4f2a
         Invoke-Pipeline './kv.ps1 -Apply' | Out-String | Should -BeLike '*nothing to do*'
     }
 

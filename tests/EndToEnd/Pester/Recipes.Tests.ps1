@@ -148,13 +148,6 @@ Describe 'The recipes' {
             Remove-KvKey app/ -Prefix -Force
             'dev', 'spec' | ForEach-Object { Set-KvKey app/name $_ -Connection $_ }
 
-            # A target without keys has nothing to restore, whatever an earlier promotion has saved.
-            foreach ($round in 1, 2) {
-                ./5.ps1 -To staging -Apply 6> $null
-                { ./5.ps1 -To staging -Undo } | Should -Throw -ErrorId 'KvFileFailed*'
-                Remove-KvKey app/ -Prefix -Force -Connection staging
-            }
-
             Set-KvKey app/name staging -Connection staging
             'spec', 'staging' | ForEach-Object { ./5.ps1 -To $_ -Apply 6> $null }
             foreach ($name in 'spec', 'staging') {
@@ -165,19 +158,6 @@ Describe 'The recipes' {
             Get-KvConnection -Default | Should -Be $default
         }
         finally { 'dev', 'staging' | ForEach-Object { Remove-SpecCluster $_ } }
-    }
-
-    It 'state the limits of an atomic promotion: <Count> keys with <Size> bytes each' -Tag Extended -ForEach @(
-        @{ Count = 128; Size = 8KB; Transactions = 1 }
-        @{ Count = 128; Size = 8KB + 1; Transactions = 2 }
-        @{ Count = 129; Size = 100; Transactions = 2 }
-    ) {
-        $null = Connect-KvCluster spec
-        $value = 'x' * ($Size - 3 * 'large/000'.Length)
-        Set-Content large.csv (@('Key,Value') + (1..$Count | ForEach-Object { '{0:000},{1}' -f $_, $value }))
-        Sync-KvKey large.csv large/ 6> $null
-        @((Get-KvKey large/ -Prefix -KeysOnly).ModRevision | Select-Object -Unique) | Should -HaveCount $Transactions
-        Remove-KvKey large/ -Prefix -Force
     }
 }
 

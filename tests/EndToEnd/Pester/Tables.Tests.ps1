@@ -15,7 +15,7 @@ Describe 'A table of <Width> columns' -ForEach @{ Width = 80 }, @{ Width = 120 }
 
     It 'has its headings on one line: <_>' -ForEach @(
         'Get-KvConnection', 'Get-KvMember', 'Get-KvClusterStatus', 'Get-KvNode spec*', 'Get-KvHash', 'Get-KvMetric etcd_server_has_leader', 'Get-KvAuthentication'
-        'Set-KvKey a 1; Get-KvKey', 'Get-KvKeyHistory a', 'New-KvLease 60', 'New-KvCompare a -Exists', 'New-KvOperation Put a 1'
+        'Set-KvKey a 1; Get-KvKey', 'Get-KvKeyHistory a', 'Get-KvChange a', 'New-KvLease 60', 'New-KvCompare a -Exists', 'New-KvOperation Put a 1'
         'Invoke-KvTransaction -Then (New-KvOperation Put a 1)', 'New-KvDiscoveryToken 3', 'New-KvDiscoveryToken 3 | Get-KvDiscovery'
         'New-KvRole tables; Get-KvRole; Remove-KvRole tables -Confirm:$false'
     ) {
@@ -87,7 +87,7 @@ Describe 'A selected column' {
 
     It 'has the text of the default table in a CSV file: <_>' -ForEach @(
         'Sync-KvKey $TestDrive/columns.json columns/ -WhatIf', 'Compare-KvRevision $revision', 'Get-ChildItem columns:/', 'Get-KvKey columns/*'
-        'Get-KvKeyHistory columns/db', 'Get-KvMember', 'Get-KvClusterStatus', 'Get-KvNode spec*', 'Get-KvConnection', 'Get-KvUser', 'Get-KvRole'
+        'Get-KvKeyHistory columns/db', 'Get-KvChange columns/', 'Get-KvMember', 'Get-KvClusterStatus', 'Get-KvNode spec*', 'Get-KvConnection', 'Get-KvUser', 'Get-KvRole'
         'Get-KvLease $lease -IncludeKey', 'Get-KvMetric etcd_server_version', 'Export-KvKey $TestDrive/columns.csv columns/db'
         'Invoke-KvTransaction -Then (New-KvOperation Get columns/a), (New-KvOperation Get columns/db)', 'New-KvDiscoveryToken 3 | Get-KvDiscovery'
     ) {

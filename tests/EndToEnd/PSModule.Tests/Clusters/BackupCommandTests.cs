@@ -98,7 +98,7 @@ public sealed class BackupCommandTests : IDisposable
     {
         await using var gateway = new FakeGateway(static request => request.Path == "/kv/backup"
             ? FakeReply.Json("{\"destination\":\"/mnt/b\",\"latest\":null}")
-            : request.Body.Contains("revision", StringComparison.Ordinal)
+            : request.Body.Contains("\"revision", StringComparison.Ordinal)
                 ? FakeReply.Error(400, 11, "etcdserver: mvcc: required revision has been compacted")
                 : FakeGateway.Healthy(request));
         var program = FakeProgram.Create($"[ \"$*\" = 'backup keys /mnt/b --prefix=app/ --revision=4' ] && echo '{Rows}'");

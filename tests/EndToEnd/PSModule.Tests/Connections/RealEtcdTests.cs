@@ -59,6 +59,20 @@ public abstract class RealEtcdTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    public void A_change_that_exceeds_a_transaction_needs_a_switch()
+    {
+        _shell.Run("1..200 | % { Set-KvKey many/$_ 1 }").WithoutErrors();
+        Assert.Equal(
+            KvErrorId.RequestTooLarge, _shell.Run("Rename-KvKey many/ new/ -Prefix -WhatIf").ErrorId);
+        Assert.Equal(KvErrorId.RequestTooLarge, _shell.Run("Rename-KvKey many/ new/ -Prefix").ErrorId);
+        Assert.Equal(0L, _shell.Run("Get-KvKey new/ -Prefix -CountOnly").Single<long>());
+
+        _shell.Run("Rename-KvKey many/ new/ -Prefix -NonAtomic -Comment ignored").WithoutErrors();
+        Assert.Equal(200L, _shell.Run("Get-KvKey new/ -Prefix -CountOnly").Single<long>());
+        Assert.Contains("needs Kv", _shell.Run("Get-KvChange new/").Errors[0].ToString());
+    }
+
+    [Fact]
     public void Leases_locks_elections_and_transactions()
     {
         var lease = _shell.Run("New-KvLease 300").WithoutErrors().Single<KvLease>();

@@ -33,6 +33,7 @@ internal sealed class FakeGateway : IAsyncDisposable
     public static FakeReply Healthy(FakeRequest request) => request.Path switch
     {
         "/v3/maintenance/status" => FakeReply.Json($"{{{Header},\"version\":\"3.5.0\",\"leader\":\"2\",\"raftTerm\":\"2\"}}"),
+        "/v3/changes/apply" or "/v3/changes/list" => FakeReply.Error(404, 5, "Not Found"),
         _ => FakeReply.Json($"{{{Header}}}"),
     };
 

@@ -29,7 +29,7 @@ public sealed class BatchTests
 
     [Theory]
     [InlineData("1..500 | ForEach-Object { [pscustomobject]@{ Key = \"k$_\"; Value = 1 } } | Set-KvKey -Batch 100")]
-    [InlineData("$null = Import-KvKey $a")]
+    [InlineData("$null = Import-KvKey $a -NonAtomic")]
     public async Task A_server_that_takes_fewer_operations_has_its_way(string script)
     {
         const string Put = "request_put";
@@ -42,7 +42,8 @@ public sealed class BatchTests
                 return FakeReply.Error(400, 3, "etcdserver: too many operations in txn request");
             }
 
-            written += count;
+            // A check has a condition that never holds.
+            written += r.Body.Contains("\"-1\"", StringComparison.Ordinal) ? 0 : count;
             return count > 0
                 ? FakeReply.Json($"{{{FakeGateway.Header},\"succeeded\":true}}")
                 : FakeGateway.Healthy(r);

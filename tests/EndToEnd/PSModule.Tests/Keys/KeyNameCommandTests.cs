@@ -16,7 +16,8 @@ public sealed class KeyNameCommandTests
         {
             { Path: "/v3/kv/txn" } when r.Body.Contains("\"lease\":\"9\"", StringComparison.Ordinal) =>
                 FakeReply.Error(404, 5, "etcdserver: requested lease not found"),
-            { Path: "/v3/kv/txn" } => FakeReply.Json($"{{{FakeGateway.Header},\"succeeded\":true,\"responses\":[{Read}]}}"),
+            { Path: "/v3/kv/txn" } when r.Body.Contains("YQ==", StringComparison.Ordinal) =>
+                FakeReply.Json($"{{{FakeGateway.Header},\"succeeded\":true,\"responses\":[{Read}]}}"),
             _ => FakeGateway.Healthy(r),
         });
         using var shell = new Shell();

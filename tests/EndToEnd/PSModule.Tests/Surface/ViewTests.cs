@@ -73,7 +73,8 @@ public sealed class ViewTests
             static t => t.Descendants("AliasProperty").ToDictionary(static a => a.Element("Name")!.Value, static a => a.Element("ReferencedMemberName")!.Value));
         foreach (var view in XDocument.Load(Path.Combine(AppContext.BaseDirectory, "Kv.Format.ps1xml")).Descendants("View"))
         {
-            var type = view.Descendants("TypeName").Single().Value.Replace("Model.Item", "Model.KvKey", StringComparison.Ordinal);
+            var type = view.Descendants("TypeName").Single().Value.Split('#')[0]
+                .Replace("Model.Item", "Model.KvKey", StringComparison.Ordinal);
             var headings = view.Descendants("TableColumnHeader").Concat(view.Descendants("ListItem")).Select(static h => h.Element("Label")?.Value);
             foreach (var (heading, shown) in headings.Zip(view.Descendants("TableColumnItem").Concat(view.Descendants("ListItem"))))
             {

@@ -1,0 +1,41 @@
+using System.Management.Automation;
+using Kv.PowerShell.Client;
+using Kv.PowerShell.Model;
+
+namespace Kv.PowerShell.Commands;
+
+/// <summary>Lists the changes of a key or a folder, newest first, one object per revision.</summary>
+[Cmdlet(VerbsCommon.Get, "KvChange")]
+[OutputType(typeof(KvChangeSet))]
+public sealed class GetKvChangeCommand : KvConnectedCommandBase
+{
+    /// <summary>The key, or a folder if it ends in '/'. A * at the end selects all keys with this
+    /// beginning.</summary>
+    [Parameter(Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
+    [ValidateNotNullOrEmpty]
+    [ArgumentCompleter(typeof(KvKeyCompleter))]
+    [NameTransformation]
+    public string Key { get; set; } = "*";
+
+    /// <summary>Selects all keys that begin with -Key.</summary>
+    [Parameter]
+    [UnsetTransformation(false)]
+    public SwitchParameter Prefix { get; set; }
+
+    private protected override bool IsLookup => true;
+
+    /// <inheritdoc/>
+    protected override void ProcessRecord() => Try(Key, () =>
+    {
+        var isTyped = !IsPiped(nameof(Key));
+        var isPrefix = Prefix || Key.EndsWith("/", StringComparison.Ordinal)
+            || (isTyped && KeyRange.EndsInStar(Key));
+        var range = isPrefix ? KeyRange.UserPrefix(Key, isTyped) : KeyRange.Single(Key);
+        var listed = new RangeRequest { Key = range.Start, RangeEnd = range.End };
+        var list = new ChangeList(Used.Client.Core, new() { Key = range.Start, RangeEnd = range.End });
+        while (Send((_, call) => list.NextAsync(call)) is { } changes)
+        {
+            changes.ForEach(change => WriteObject(new KvChangeSet(change, listed)));
+        }
+    });
+}

@@ -1,0 +1,80 @@
+using System.Management.Automation;
+using Kv.PowerShell.Errors;
+using Kv.PowerShell.Model;
+
+namespace Kv.PowerShell.Commands;
+
+/// <summary>Reverts one change as a new change, if none of its keys has changed since.</summary>
+[Cmdlet(VerbsCommon.Undo, "KvChange", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.Medium)]
+[OutputType(typeof(KvDifference))]
+public sealed class UndoKvChangeCommand : ChangeCommandBase
+{
+    private KvChangeSet? _change;
+
+    /// <summary>One change from Get-KvChange.</summary>
+    [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true)]
+    [ValidateNotNull]
+    public KvChangeSet? InputObject { get; set; }
+
+    /// <summary>Returns the added, changed and removed keys. -WhatIf always does.</summary>
+    [Parameter]
+    public SwitchParameter PassThru { get; set; }
+
+    private protected override bool AwaitsConnection => true;
+
+    /// <summary>Only collects, so that a forgotten Select-Object does not undo the whole history.</summary>
+    protected override void ProcessRecord()
+    {
+        if (_change is not null)
+        {
+            const string Message = "Several changes were piped, so nothing was undone. Select one with "
+                + "Select-Object -First 1. To go back further, use Restore-KvKey.";
+            End(KvValueException.InvalidArgument(Message), InputObject);
+        }
+
+        _change = InputObject;
+    }
+
+    /// <inheritdoc/>
+    protected override void EndProcessing()
+    {
+        if (_change is not { } undone)
+        {
+            return;
+        }
+
+        UseOriginOf([undone]);
+        try
+        {
+            Undo(undone);
+        }
+        catch (KvException failure)
+        {
+            End(failure, undone);
+        }
+    }
+
+    private void Undo(KvChangeSet undone)
+    {
+        Comment ??= $"Undo revision {undone.Revision}";
+        var writer = NewWriter();
+        var change = Run(writer, async call =>
+        {
+            if (!undone.Origin!.HasSameCluster(Used))
+            {
+                throw new KvConnectionException(
+                    KvErrorId.ClusterMismatch,
+                    ErrorCategory.InvalidArgument,
+                    $"The change was made in {undone.Origin}, so it cannot be undone in {Used}.");
+            }
+
+            var planned =
+                await KeyRestore.PlanUndoAsync(Used.Client.Core, undone.Revision, undone.Listed, call)
+                .ConfigureAwait(false);
+            await writer.RequireUnchangedAsync(planned, call).ConfigureAwait(false);
+            return planned;
+        });
+        Apply(
+            new(change, $"the state before revision {undone.Revision}", change.Differences.Count, PassThru));
+    }
+}

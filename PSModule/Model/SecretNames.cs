@@ -1,0 +1,27 @@
+using System.Text.RegularExpressions;
+
+namespace Kv.PowerShell.Model;
+
+/// <summary>Guesses which values must stay out of tables of differences, which end up in the logs of
+/// pipelines.</summary>
+internal static class SecretNames
+{
+    public const string Mask = "********";
+
+    private const string Words =
+        "passw|passphrase|pwd|secret|token|credential"
+        + "|(api|access|account|private|signing|encryption)[-_. /]?key";
+
+    private static readonly Regex Name = new(
+        $@"{Words}|connection[-_. ]?string|(^|[-_./:])(pass|key|dsn)\z", RegexOptions.IgnoreCase);
+
+    /// <summary>A setting inside a value, a URL with a password, a private key, or a secret of the vault,
+    /// which may have any prefix.</summary>
+    private static readonly Regex Content = new(
+        $@"({Words})\w{{0,20}}[""']?\s{{0,4}}[:=]|://[^\s/:@]{{0,100}}:[^\s/@]{{1,200}}@|PRIVATE KEY-----"
+        + @"|(?-i:""Type"":""(String|SecureString|PSCredential|ByteArray|Hashtable)"")",
+        RegexOptions.IgnoreCase);
+
+    public static bool Suggest(string key, params byte[]?[] values) =>
+        Name.IsMatch(key) || values.Any(value => value is not null && Content.IsMatch(KvText.Decode(value)));
+}

@@ -1,0 +1,223 @@
+# Tests that a command is one revision, plans, and the records of revisions.
+
+BeforeAll {
+    . "$PSScriptRoot/common.ps1"
+    $connection = Connect-SpecCluster
+    $PSDefaultParameterValues['Sync-KvKey:InformationAction'] = 'Ignore'
+    $PSDefaultParameterValues['Undo-KvChange:InformationAction'] = 'Ignore'
+
+    function New-Settings([string[]] $Lines) {
+        Set-Content $TestDrive/app.env $Lines
+        "$TestDrive/app.env"
+    }
+
+    function Get-Text([string] $Prefix = 'app/') { Get-KvKey $Prefix -Prefix | ForEach-Object { "$($_.Key)=$($_.Value)" } }
+
+    function Get-Revision { (Invoke-KvTransaction -Then (New-KvOperation Get none)).Revision }
+}
+
+AfterAll { 'Sync-KvKey', 'Undo-KvChange' | ForEach-Object { $PSDefaultParameterValues.Remove("${_}:InformationAction") } }
+
+Describe 'A command with many keys' {
+    BeforeEach {
+        Remove-KvKey * -Force
+        $file = New-Settings (1..300 | ForEach-Object { "k$_=1" })
+        $null = Import-KvKey $file -Prefix app/
+        $other = New-Settings (101..400 | ForEach-Object { "k$_=2" })
+        $start = Get-Revision
+    }
+
+    It 'is one revision, with its comment: <_>' -ForEach @(
+        { Sync-KvKey $other app/ -Delete -Comment why }
+        { Import-KvKey $other -Prefix app/ -Comment why }
+        { Import-KvKey $other -Prefix new/ -IfAbsent -Comment why }
+        { Copy-KvKey app/ new/ -Prefix -Comment why }
+        { Rename-KvKey app/ app/old/ -Prefix -Comment why }
+        { Get-KvKey app/ -Prefix | Rename-KvKey -Destination { "x$($_.Key)" } -Comment why }
+        { Remove-KvKey app/k*? -Force -Comment why }
+    ) {
+        $null = & $_
+        Get-Revision | Should -Be ($start + 1)
+        $change = Get-KvChange | Select-Object -First 1
+        $change.Revision, $change.Comment | Should -Be ($start + 1), why
+        $change.Keys.Count | Should -BeGreaterOrEqual 300
+    }
+
+    It 'is one revision on a drive, and as a restore' {
+        $null = New-PSDrive changes KvStore ''
+        Move-Item changes:/app changes:/moved
+        Get-Revision | Should -Be ($start + 1)
+        Restore-KvKey app/ -Revision $start -Confirm:$false 6> $null
+        Get-Revision | Should -Be ($start + 2)
+        Get-Text | Should -HaveCount 300
+    }
+
+    It 'writes nothing if one key is refused: <Command>' -ForEach @(
+        @{ Id = 'KvConflict'; Command = { Copy-KvKey app/ taken/ -Prefix } }
+        @{ Id = 'KvConflict'; Command = { Rename-KvKey app/ taken/ -Prefix -WhatIf } }
+        @{ Id = 'KvConflict'; Command = { 'app/k1', 'app/k2' | Rename-KvKey -Destination one } }
+        @{ Id = 'KvKeyNotFound'; Command = { 'app/k1', 'none' | Copy-KvKey -Destination { "$_.old" } } }
+        @{ Id = 'KvRequestTooLarge'; Command = { Import-KvKey $large -Prefix app/ } }
+        @{ Id = 'KvRequestTooLarge'; Command = { Import-KvKey $large -Prefix app/ -NonAtomic } }
+        @{ Id = 'KvRequestTooLarge'; Command = { Sync-KvKey $large app/ -WhatIf } }
+    ) {
+        Set-KvKey taken/k299 mine
+        $large = New-Settings 'a=1', "z=$('x' * 2MB)"
+        $Command | Should-FailOnce $Id
+        Get-Revision | Should -Be ($start + 1)
+    }
+
+    It 'moves keys into their own folder without losing one' {
+        Set-KvKey app/app/k1 inner
+        Rename-KvKey app/ app/app/ -Prefix
+        (Get-KvKey app/app/k1, app/app/app/k1).Value | Should -Be 1, inner
+        Get-Text | Should -HaveCount 301
+    }
+
+    It 'names the limit, and takes several revisions only if that is allowed' -Tag Extended {
+        $huge = New-Settings (1..100001 | ForEach-Object { "k$_=1" })
+        { Sync-KvKey $huge huge/ } | Should -Throw '*100001 keys*100000*Nothing was written*-NonAtomic*'
+        Get-Revision | Should -Be $start
+        Sync-KvKey $huge huge/ -NonAtomic
+        Get-Revision | Should -BeGreaterThan ($start + 1)
+        Get-KvKey huge/ -Prefix -CountOnly | Should -Be 100001
+        Remove-KvKey huge/ -Prefix -Force
+    }
+}
+
+Describe 'A plan' {
+    BeforeEach {
+        Remove-KvKey * -Force
+        $null = Import-KvKey (New-Settings 'a=1', 'b=1', 'gone=1') -Prefix app/
+        $plan = "$TestDrive/app.plan"
+        $shown = Sync-KvKey (New-Settings 'a=1', 'b=2', 'c=3') app/ -Delete -OutPlan $plan
+    }
+
+    It 'applies what it has shown, once, whatever the file says now' {
+        "$shown" | Should -Be 'Changed app/b Added app/c Removed app/gone'
+        Get-Text | Should -Be app/a=1, app/b=1, app/gone=1
+        $null = New-Settings 'a=9'
+        Set-KvKey other 1
+        "$(Sync-KvKey -Plan $plan -WhatIf)" | Should -Be "$shown"
+        Use-KvLock app/deploy { Sync-KvKey -Plan $plan }
+        Get-Text | Should -Be app/a=1, app/b=2, app/c=3
+        $done = Get-Revision
+        Sync-KvKey -Plan $plan
+        Get-Revision | Should -Be $done
+    }
+
+    It 'fails and names the key after: <Change>' -ForEach @(
+        @{ Key = 'app/kill'; Change = { Set-KvKey app/kill on } }
+        @{ Key = 'app/kill'; Change = { Set-KvKey app/kill on -TimeToLive 1h } }
+        @{ Key = 'app/a'; Change = { Set-KvKey app/a 5 } }
+        @{ Key = 'app/a'; Change = { Remove-KvKey app/a } }
+        @{ Key = 'app/b'; Change = { Set-KvKey app/b 2 } }
+    ) {
+        & $Change
+        $before = Get-Text
+        { Sync-KvKey -Plan $plan } | Should -Throw "*'$Key'*Nothing was written*" -ErrorId 'KvConflict*'
+        Get-Text | Should -Be $before
+    }
+
+    It 'fails in another cluster, and for another file' {
+        (Get-Content $plan) -replace '"clusterId":"\d+"', '"clusterId":"7"' | Set-Content $plan
+        { Sync-KvKey -Plan $plan } | Should -Throw '*is for cluster 7,*' -ErrorId 'KvConflict*'
+        { Sync-KvKey -Plan $TestDrive/app.env } | Should -Throw '*is not a plan*'
+    }
+}
+
+Describe 'Sync-KvKey with piped keys' {
+    BeforeEach {
+        Remove-KvKey * -Force
+        $null = Import-KvKey (New-Settings 'a=1', 'b=1') -Prefix app/
+        $keys = Get-KvKey app/ -Prefix
+        Sync-KvKey (New-Settings 'b=2', 'c=3') app/ -Delete
+    }
+
+    It 'makes the prefix equal to them' {
+        $keys | Sync-KvKey -Prefix app/ -Delete -Connection $connection
+        Get-Text | Should -Be app/a=1, app/b=1
+    }
+
+    It 'writes nothing if the keys are incomplete: <_>' -ForEach @(
+        { @() | Sync-KvKey -Prefix app/ -Delete }
+        { Get-KvKey app/b -KeysOnly | Sync-KvKey -Prefix app/ -Delete }
+        { Get-KvKey app/b, app/missing -ErrorAction SilentlyContinue | Sync-KvKey -Prefix app/ -Delete }
+        { $keys | Sync-KvKey -Prefix other/ -Delete }
+    ) {
+        $_ | Should -Throw
+        Get-Text * | Should -Be app/b=2, app/c=3
+    }
+}
+
+Describe 'The table of differences' {
+    It 'masks <Key> = <Value>: <IsMasked>' -ForEach @(
+        @{ Key = 'db/Password'; Value = 'hunter2'; IsMasked = $true }
+        @{ Key = 'STRIPE_API_KEY'; Value = 'hunter2'; IsMasked = $true }
+        @{ Key = 'ConnectionStrings/Main'; Value = 'hunter2'; IsMasked = $true }
+        @{ Key = 'db/url'; Value = 'postgres://app:hunter2@db/shop'; IsMasked = $true }
+        @{ Key = 'all.json'; Value = '{"Smtp": {"Password": "hunter2"}}'; IsMasked = $true }
+        @{ Key = 'vault/value/db'; Value = '{"Value":"hunter2","Type":"String"}'; IsMasked = $true }
+        @{ Key = 'keyboard/layout'; Value = 'hunter2'; IsMasked = $false }
+        @{ Key = 'db/url'; Value = 'https://hunter2:8080/a@b'; IsMasked = $false }
+    ) {
+        Remove-KvKey * -Force
+        $before = Get-Revision
+        Set-KvKey $Key $Value
+        $difference = Compare-KvRevision $before
+        ($difference | Out-String -Width 200).Contains('hunter2') | Should -Be (-not $IsMasked)
+        $difference.After.Value | Should -Be $Value
+    }
+}
+
+Describe 'The records of changes' {
+    BeforeEach {
+        $folder = "r$(Get-Revision)/"
+        Set-KvKey "${folder}a" 1 -Comment "first ä`nline"
+        Set-KvKey outside 1
+        Sync-KvKey (New-Settings 'b=2', 'c=3') $folder -Delete -Comment second
+    }
+
+    It 'list a folder newest first, without claims on locks' {
+        Use-KvLock "${folder}deploy" { }
+        $changes = Get-KvChange $folder
+        $changes.Comment | Should -Be second, "first ä`nline"
+        $changes[0].Keys | Should -Be "${folder}a", "${folder}b", "${folder}c"
+        $changes[0].Changes[0].PreviousValue | Should -Be 1
+        $changes[0].Time | Should -BeOfType datetime
+        $changes | Out-String -Width 200 | Should -BeLike '*Comment*second*'
+    }
+
+    It 'are in the history of a deleted key' {
+        $history = Get-KvKeyHistory "${folder}a"
+        $history.Type | Should -Be Put, Delete
+        $history.Comment | Should -Be "first ä`nline", second
+        $history | Out-String -Width 200 | Should -BeLike '*Comment*second*'
+    }
+
+    It 'have the comment of: <_>' -ForEach @(
+        { Update-KvKey "${folder}b" { $_ + 1 } -Comment why }
+        { Remove-KvKey "${folder}b" -Comment why }
+        { Get-KvKey $folder -Prefix | Set-KvKey -Value 7 -Comment why }
+        { Invoke-KvTransaction -Then (New-KvOperation Put "${folder}b" 7) -Comment why }
+    ) {
+        $null = & $_
+        (Get-KvChange $folder | Select-Object -First 1).Comment | Should -Be why
+    }
+
+    It 'can be undone, including the keys outside the listed folder' {
+        Rename-KvKey $folder "new$folder" -Prefix
+        Get-KvChange "new$folder" | Select-Object -First 1 | Undo-KvChange
+        Get-Text $folder | Should -Be "${folder}b=2", "${folder}c=3"
+        Get-Text "new$folder" | Should -BeNullOrEmpty
+        (Get-KvChange $folder | Select-Object -First 1).Comment | Should -BeLike 'Undo revision *'
+    }
+
+    It 'are not undone if their keys have changed since, or if several are piped' {
+        $last = Get-KvChange $folder | Select-Object -First 1
+        { Get-KvChange $folder | Undo-KvChange } | Should -Throw '*Select-Object -First 1*'
+        Set-KvKey "${folder}c" 4
+        { $last | Undo-KvChange } | Should -Throw "*'${folder}c'*" -ErrorId 'KvConflict*'
+        Get-Text $folder | Should -Be "${folder}b=2", "${folder}c=4"
+    }
+}
