@@ -1,6 +1,6 @@
 namespace Kv.Node.Protocol;
 
-/// <summary>The limits of a change. They are fixed, because every member must be able to receive it.</summary>
+/// <summary>The limits of a change. They are fixed, because every member must accept it.</summary>
 internal static class ChangeLimits
 {
     /// <summary>Renaming 100,000 keys takes a put and a delete for each.</summary>

@@ -51,9 +51,11 @@ internal static class ApplyMessages
             throw EtcdErrors.EmptyKey;
         }
 
+        var counts = request.Counts
+            .Select(one => new KeyCount(one.Key.Memory, one.RangeEnd.Memory, one.Count));
         return new(
             TxnMessages.ToCore(txn, operationsMax: int.MaxValue),
-            [.. request.Counts.Select(count => new KeyCount(count.Key.Memory, count.RangeEnd.Memory, count.Count))],
+            [.. counts],
             request.Id.IsEmpty ? Guid.Empty : new Guid(request.Id.Span),
             request.AfterRevision);
     }
@@ -102,7 +104,8 @@ internal static class ApplyMessages
         var bytes = BytesOf(put.Key, put.Value);
         return bytes <= requestBytesMax
             ? bytes
-            : throw ChangeErrors.TooLarge($"the key \"{Show(put.Key)}\" and its value", bytes, requestBytesMax);
+            : throw ChangeErrors.TooLarge(
+                $"the key \"{Show(put.Key)}\" and its value", bytes, requestBytesMax);
     }
 
     private static long ReadBytes(RequestOp operation) => operation.RequestRange is { } range

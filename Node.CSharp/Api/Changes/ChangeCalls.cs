@@ -45,7 +45,8 @@ internal sealed class ChangeCalls(
         }
     }
 
-    public async ValueTask<Wire.ListResponse> ListAsync(Wire.ListRequest request, Caller caller, CallToken token)
+    public async ValueTask<Wire.ListResponse> ListAsync(
+        Wire.ListRequest request, Caller caller, CallToken token)
     {
         var list = ListMessages.ToCore(request);
         await store.ReadAsync(token);
@@ -69,7 +70,8 @@ internal sealed class ChangeCalls(
         return state.ListChanges(list);
     }
 
-    private async ValueTask<TxnResponse> ApplyNowAsync(Wire.ApplyRequest request, Caller caller, CallToken token)
+    private async ValueTask<TxnResponse> ApplyNowAsync(
+        Wire.ApplyRequest request, Caller caller, CallToken token)
     {
         // An earlier attempt must be found before this member refuses the change for any other reason.
         await store.ReadAsync(token);
@@ -84,9 +86,14 @@ internal sealed class ChangeCalls(
         var command = Command.NewChange(change);
         var cost = request.Txn is null ? 0 : TxnMessages.CostOf(request.Txn);
         await CheckAsync(command, change, caller, token);
-        if (request.CheckOnly)
+        // A large change that does not fit must not raise the alarm, which stops the writes that do fit.
+        if (request.CheckOnly || cost > node.Options.MaxRequestBytes)
         {
             store.RequireRoom(command, cost);
+        }
+
+        if (request.CheckOnly)
+        {
             StoreErrors.ThrowIfAny(store.State.CheckPuts(change));
             return Succeeded(store.State.Revision);
         }
@@ -98,7 +105,8 @@ internal sealed class ChangeCalls(
         }
 
         var plan = new ResponsePlan<TxnReply, TxnResponse>(
-            ResponseSize.Of, (reply, values) => TxnMessages.ToProto(reply, headers.At(reply.Revision), values));
+            ResponseSize.Of,
+            (reply, values) => TxnMessages.ToProto(reply, headers.At(reply.Revision), values));
         return await loader.RespondAsync(failed, plan, token);
     }
 

@@ -63,7 +63,8 @@ internal static class ListMessages
 
     /// <param name="times">Dates the revisions that have no record.</param>
     public static Wire.ListResponse ToProto(
-        ChangePage page, ListRequest request, ResponseHeader header, ResponseValues values, RevisionTimes times)
+        ChangePage page, ListRequest request, ResponseHeader header, ResponseValues values,
+        RevisionTimes times)
     {
         var response = new Wire.ListResponse
         {

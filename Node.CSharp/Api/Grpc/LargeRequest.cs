@@ -1,16 +1,21 @@
+using Kv.Node.Protocol;
+
 namespace Kv.Node.Api.Grpc;
 
 /// <summary>The bytes of one request that counts toward <see cref="LargeRequests"/> until its disposal. They
 /// are not pooled, so that their memory returns afterwards.</summary>
 internal sealed class LargeRequest : IDisposable
 {
+    private static readonly TimeSpan TimeLimitMin = TimeSpan.FromSeconds(30);
+
     private readonly int _capacity;
+    private Timer? _timeout;
     private LargeRequests? _budget;
     private byte[] _bytes;
     private int _length;
 
     /// <param name="capacity">The length of the request, or its limit if the length is unknown.</param>
-    /// <exception cref="Protocol.EtcdException">Other requests use the memory.</exception>
+    /// <exception cref="EtcdException">Other requests use the memory.</exception>
     public LargeRequest(LargeRequests budget, int capacity)
     {
         budget.Reserve(capacity);
@@ -20,6 +25,15 @@ internal sealed class LargeRequest : IDisposable
     }
 
     public bool IsFull => _length == _capacity;
+
+    /// <summary>The time in which the request must arrive. A stalled client must not keep the
+    /// memory.</summary>
+    public TimeSpan TimeLimit =>
+        TimeLimitMin + TimeSpan.FromSeconds(_capacity / ChangeLimits.BytesPerSecondMin);
+
+    /// <summary>Sets the action to run if the bytes are not taken within <see cref="TimeLimit"/>.</summary>
+    public void OnTimeout(Action action) =>
+        _timeout = new Timer(_ => action(), state: null, TimeLimit, Timeout.InfiniteTimeSpan);
 
     /// <returns>False if the data exceeds the capacity.</returns>
     public bool TryAppend(ReadOnlySpan<byte> data)
@@ -33,13 +47,18 @@ internal sealed class LargeRequest : IDisposable
         return true;
     }
 
-    /// <summary>Returns the bytes and forgets them, so that they are freed as soon as they are parsed.</summary>
+    /// <summary>Returns the bytes and forgets them, so that they are freed after parsing.</summary>
     public ArraySegment<byte> Take()
     {
+        _timeout?.Dispose();
         var taken = new ArraySegment<byte>(_bytes, 0, _length);
         (_bytes, _length) = ([], 0);
         return taken;
     }
 
-    public void Dispose() => Interlocked.Exchange(ref _budget, null)?.Release(_capacity);
+    public void Dispose()
+    {
+        _timeout?.Dispose();
+        Interlocked.Exchange(ref _budget, null)?.Release(_capacity);
+    }
 }

@@ -90,8 +90,9 @@ internal sealed class LargeRequests(int bytesMax)
             // The parser stops at a truncated field, and reports it.
             var content = rest[..(int)Math.Min(length, (ulong)rest.Length)];
             rest = rest[content.Length..];
+            var field = type.FindFieldByNumber(WireFormat.GetTagFieldNumber(tag));
             if (WireFormat.GetTagWireType(tag) == WireFormat.WireType.LengthDelimited
-                && type.FindFieldByNumber(WireFormat.GetTagFieldNumber(tag)) is { FieldType: FieldType.Message } field)
+                && field is { FieldType: FieldType.Message })
             {
                 CountFields(content, field.MessageType, depth + 1, ref left);
             }

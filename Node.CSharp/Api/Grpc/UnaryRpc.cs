@@ -41,7 +41,7 @@ internal sealed class UnaryCall(int id, GrpcHeaders headers, StreamTable streams
             _parts ??= new RequestBytes();
             if (_large is not null || _parts.Length + data.Length > messageBytesMax + GrpcMessage.PrefixBytes)
             {
-                TakeLarge(_large ??= BeginLarge(_parts), data, isLast);
+                TakeLarge(_large ?? Keep(BeginLarge(_parts)), data, isLast);
                 return;
             }
 
@@ -67,6 +67,16 @@ internal sealed class UnaryCall(int id, GrpcHeaders headers, StreamTable streams
         }
 
         Cancel();
+    }
+
+    /// <summary>A deadline can end the call while its request is still arriving.</summary>
+    public override void DropResponse()
+    {
+        base.DropResponse();
+        if (!_isServed)
+        {
+            _large?.Dispose();
+        }
     }
 
     /// <summary>Sends the reply. Exactly one call to this method or <see cref="Fail"/> must follow a request.</summary>
@@ -140,6 +150,21 @@ internal sealed class UnaryCall(int id, GrpcHeaders headers, StreamTable streams
         }
     }
 
+    private LargeRequest Keep(LargeRequest large)
+    {
+        large.OnTimeout(() => End(DeadlineExceeded));
+        lock (Writer.Gate)
+        {
+            _large = large;
+            if (IsOver)
+            {
+                large.Dispose();
+            }
+        }
+
+        return large;
+    }
+
     private void TakeLarge(LargeRequest large, ReadOnlySpan<byte> data, bool isLast)
     {
         if (!large.TryAppend(data) || (isLast && !large.IsFull))
@@ -188,7 +213,8 @@ internal abstract class UnaryRpc
     public abstract void Serve(UnaryCall call, ReadOnlySpan<byte> message, ArraySegment<byte> held);
 
     /// <summary>Like <see cref="Serve"/>, for a request that <see cref="RpcInfo.Large"/> allows.</summary>
-    public virtual void ServeLarge(UnaryCall call, ArraySegment<byte> message) => Serve(call, message, message);
+    public virtual void ServeLarge(UnaryCall call, ArraySegment<byte> message) =>
+        Serve(call, message, message);
 
     /// <summary>Serves a request of the JSON gateway.</summary>
     /// <param name="fill">Parses the body into a new request.</param>

@@ -78,7 +78,8 @@ internal sealed partial class JsonGateway(
             var reader = context.Request.BodyReader;
             var read = await ReadBodyAsync(reader, context.RequestAborted);
             var response = read is { } body
-                ? await rpc.InvokeAsync(request => Fill(request, reader, body, rpc), origin, context.RequestAborted)
+                ? await rpc.InvokeAsync(
+                    request => Fill(request, reader, body, rpc), origin, context.RequestAborted)
                 : await InvokeLargeAsync(context, rpc, origin);
             await WriteAsync(context, response, recipient);
         }

@@ -8,7 +8,7 @@ namespace Kv.Node.Api.Json;
 /// <summary>Reads a body that exceeds the size of an ordinary request.</summary>
 internal static class LargeJson
 {
-    /// <exception cref="RpcException">The body is too large.</exception>
+    /// <exception cref="RpcException">The body is too large, or arrives too slowly.</exception>
     /// <exception cref="Protocol.EtcdException">Other requests use the memory.</exception>
     public static async Task<LargeRequest> ReadAsync(
         HttpRequest request, LargeRequests budget, CancellationToken token)
@@ -20,11 +20,13 @@ internal static class LargeJson
         }
 
         var body = new LargeRequest(budget, (int)capacity);
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(token);
+        limit.CancelAfter(body.TimeLimit);
         try
         {
             while (true)
             {
-                var read = await request.BodyReader.ReadAsync(token);
+                var read = await request.BodyReader.ReadAsync(limit.Token);
                 var fits = TryAppend(body, read.Buffer);
                 request.BodyReader.AdvanceTo(read.Buffer.End);
                 if (!fits)
@@ -37,6 +39,11 @@ internal static class LargeJson
                     return body;
                 }
             }
+        }
+        catch (OperationCanceledException) when (!token.IsCancellationRequested)
+        {
+            body.Dispose();
+            throw GrpcCall.DeadlineExceeded;
         }
         catch
         {

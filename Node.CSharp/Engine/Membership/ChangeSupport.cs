@@ -66,7 +66,8 @@ internal sealed class ChangeSupport(
         }
 
         // The state may have been outdated, or a member may have been added since.
-        if (!(await store.ReadAsync(token)).Members.All(now => state.Members.Any(asked => asked.Id == now.Id)))
+        var current = await store.ReadAsync(token);
+        if (!current.Members.All(now => state.Members.Any(asked => asked.Id == now.Id)))
         {
             throw ChangeErrors.NotEnabled("a member has just been added");
         }

@@ -125,14 +125,17 @@ internal sealed class ReplicatedStore(
             : ProposeNow(command, caller, cost, token);
     }
 
-    /// <summary>Checks, without raising an alarm, that a command of this cost would be accepted now.</summary>
+    /// <summary>Checks, without raising an alarm, that a command of this cost fits.</summary>
     /// <exception cref="EtcdException">The store or a disk is full.</exception>
     public void RequireRoom(Command command, long cost)
     {
         ThrowIfClientsAreTurnedAway();
         var state = State;
         var isFull = IsDiskFull || IsLogFull || state.Alarms.Any(alarm => alarm.Item2 == AlarmKind.NoSpace);
-        if (cost > 0 && (isFull || quota.Admit(state, command, cost) != Admission.Admitted))
+        // The reserve of a disk is meant for ordinary writes.
+        var exceedsDisk = cost > node.Options.MaxRequestBytes
+            && state.SizeBytes + cost > quota.Cluster.AdmittedBytes;
+        if (cost > 0 && (isFull || exceedsDisk || quota.Admit(state, command, cost) != Admission.Admitted))
         {
             throw EtcdErrors.NoSpace;
         }
@@ -320,14 +323,13 @@ internal sealed class ReplicatedStore(
         var admission = cost > 0 ? quota.Admit(state, command, cost) : Admission.Admitted;
         if (admission != Admission.Admitted && node.Policy.For(state).EnforcesQuota)
         {
-            if (admission == Admission.PartFull)
+            if (admission == Admission.StoreFull)
+            {
+                QuotaExceeded?.Invoke();
+            }
+            else
             {
                 PartRefused?.Invoke(StorePart.Of(command)!, cost);
-            }
-            else if (!command.IsChange || cost <= node.Options.MaxRequestBytes)
-            {
-                // A larger change that does not fit must not stop the writes that do.
-                QuotaExceeded?.Invoke();
             }
 
             throw EtcdErrors.NoSpace;

@@ -33,7 +33,8 @@ internal sealed class ChangeClient(string url, string? authorityFile = null) : I
         _http.DefaultRequestHeaders.TryAddWithoutValidation("Authorization", (string)reply.Body["token"]!);
     }
 
-    public Task<JsonReply> TryApplyAsync(string change, string? comment = null, CancellationToken token = default) =>
+    public Task<JsonReply> TryApplyAsync(
+        string change, string? comment = null, CancellationToken token = default) =>
         PostAsync("/v3/changes/apply", change, comment, token);
 
     /// <summary>Repeats a change until its outcome is known, and returns its revision.</summary>
@@ -61,16 +62,19 @@ internal sealed class ChangeClient(string url, string? authorityFile = null) : I
 
     public void Dispose() => _http.Dispose();
 
-    private async Task<JsonReply> PostAsync(string path, string json, string? comment, CancellationToken token)
+    private async Task<JsonReply> PostAsync(
+        string path, string json, string? comment, CancellationToken token)
     {
-        using var request = new HttpRequestMessage(HttpMethod.Post, path) { Content = new StringContent(json) };
+        using var request = new HttpRequestMessage(HttpMethod.Post, path);
+        request.Content = new StringContent(json);
         if (comment is not null)
         {
             request.Headers.Add("Kv-Comment", Uri.EscapeDataString(comment));
         }
 
         using var response = await _http.SendAsync(request, token);
-        return new(response.StatusCode, JsonNode.Parse(await response.Content.ReadAsStringAsync(token))!.AsObject());
+        var body = await response.Content.ReadAsStringAsync(token);
+        return new(response.StatusCode, JsonNode.Parse(body)!.AsObject());
     }
 }
 

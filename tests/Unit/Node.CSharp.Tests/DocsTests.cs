@@ -133,7 +133,9 @@ public sealed class DocsTests
                     _ => "by permission",
                 },
             })));
-        Assert.Equal(DeclaredMethods().Order(StringComparer.Ordinal), rpcs.Select(static rpc => rpc.Name).Order(StringComparer.Ordinal));
+        Assert.Equal(
+            DeclaredMethods().Order(StringComparer.Ordinal),
+            rpcs.Select(static rpc => rpc.Name).Order(StringComparer.Ordinal));
     }
 
     /// <summary>The methods declared in the protocol files.</summary>

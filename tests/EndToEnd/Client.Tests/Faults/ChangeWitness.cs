@@ -6,8 +6,8 @@ using RawClient = Harness.Client;
 
 namespace Kv.Client.Tests.Faults;
 
-/// <summary>Observes changes that give all keys of a prefix the same value. It reads from every member, watches
-/// the prefix, and holds a lock.</summary>
+/// <summary>Observes changes that give all keys of a prefix the same value. It reads from every member,
+/// watches the prefix, and holds a lock.</summary>
 internal sealed class ChangeWitness : IAsyncDisposable
 {
     public const string Prefix = "big/";
@@ -48,7 +48,7 @@ internal sealed class ChangeWitness : IAsyncDisposable
         return witness;
     }
 
-    /// <summary>Checks that exactly these revisions changed the prefix, and that the lock is still held.</summary>
+    /// <summary>Checks that exactly these revisions changed the prefix, and that the lock is held.</summary>
     public async Task RequireAsync(List<long> revisions)
     {
         await Eventually.Holds(
@@ -91,7 +91,8 @@ internal sealed class ChangeWitness : IAsyncDisposable
     {
         var last = ByteString.CopyFromUtf8(ChangeClient.KeyOf(Prefix, _keys - 1));
         var request = new TxnRequest();
-        request.Success.Add(new RequestOp { RequestRange = new() { Key = Start, RangeEnd = End, Limit = 1 } });
+        var first = new RangeRequest { Key = Start, RangeEnd = End, Limit = 1 };
+        request.Success.Add(new RequestOp { RequestRange = first });
         request.Success.Add(new RequestOp { RequestRange = new() { Key = last } });
         try
         {
@@ -114,8 +115,9 @@ internal sealed class ChangeWitness : IAsyncDisposable
         await call.RequestStream.WriteAsync(new() { CreateRequest = create });
         while (await call.ResponseStream.MoveNext())
         {
-            Assert.False(call.ResponseStream.Current.Canceled, call.ResponseStream.Current.CancelReason);
-            foreach (var (revision, count) in call.ResponseStream.Current.Events.CountBy(one => one.Kv.ModRevision))
+            var response = call.ResponseStream.Current;
+            Assert.False(response.Canceled, response.CancelReason);
+            foreach (var (revision, count) in response.Events.CountBy(one => one.Kv.ModRevision))
             {
                 Assert.Equal(_keys, count);
                 _watched.Enqueue(revision);

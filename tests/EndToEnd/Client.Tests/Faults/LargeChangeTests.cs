@@ -31,7 +31,8 @@ public sealed class LargeChangeTests(ITestOutputHelper output) : IDisposable
             others.TakeStalls();
             revisions.Add(await client.ApplyAsync(change));
             await others.WaitForMoreAsync(100);
-            output.WriteLine($"other writers paused for {others.TakeStalls().Everybody.TotalMilliseconds:F0} ms");
+            var pause = others.TakeStalls().Everybody;
+            output.WriteLine($"other writers paused for {pause.TotalMilliseconds:F0} ms");
         }
 
         await witness.RequireAsync(revisions);
@@ -81,16 +82,19 @@ public sealed class LargeChangeTests(ITestOutputHelper output) : IDisposable
         var relays = Array.ConvertAll(_cluster.Nodes, node => Relay.To(node.PeerUrl));
         try
         {
-            var members = string.Join(',', _cluster.Nodes.Zip(relays, (node, relay) => $"{node.Name}={relay.Url}"));
+            var members = string.Join(
+                ',', _cluster.Nodes.Zip(relays, (node, relay) => $"{node.Name}={relay.Url}"));
             await Task.WhenAll(_cluster.Nodes.Zip(relays, (node, relay) =>
-                node.Start("--initial-advertise-peer-urls", relay.Url, "--initial-cluster", members).WhenReadyAsync()));
+                node.Start("--initial-advertise-peer-urls", relay.Url, "--initial-cluster", members)
+                    .WhenReadyAsync()));
             await using var witness = await ChangeWitness.StartAsync(_cluster, Count);
             var (leader, term) = (await _cluster.LeaderAsync(), await TermAsync());
             Array.ForEach(relays, relay => relay.BytesPerSecond = 5_000_000 / 8);
 
             // Through a follower, the change crosses the link twice. One attempt must be enough.
             using var client = new ChangeClient(_cluster.Nodes.First(node => node != leader).ClientUrl);
-            var reply = await client.TryApplyAsync(ChangeClient.Puts(ChangeWitness.Prefix, Count, new('v', 1_024)));
+            var change = ChangeClient.Puts(ChangeWitness.Prefix, Count, new('v', 1_024));
+            var reply = await client.TryApplyAsync(change);
             Assert.True((bool?)reply.Body["succeeded"], reply.Body.ToJsonString());
             await witness.RequireAsync([reply.Header("revision")]);
             Assert.Equal(term, await TermAsync());

@@ -17,7 +17,8 @@ public sealed class RecordTests : BackupTestBase
     [Fact]
     public async Task Records_survive_a_restart_and_reach_a_new_member_in_a_snapshot()
     {
-        using var cluster = await TestCluster.StartAsync(1, "--snapshot-count=5", "--snapshot-catchup-entries=1");
+        using var cluster = await TestCluster.StartAsync(
+            1, "--snapshot-count=5", "--snapshot-catchup-entries=1");
         var first = cluster.Nodes[0];
         var expected = await WriteAsync(first);
         first.Kill();

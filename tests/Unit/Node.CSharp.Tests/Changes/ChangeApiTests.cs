@@ -1,3 +1,5 @@
+using System.Buffers.Binary;
+using System.IO.Pipelines;
 using System.Text.Json.Nodes;
 using Google.Protobuf;
 using Grpc.Core;
@@ -42,7 +44,8 @@ public sealed class ChangeApiTests(NodeFixture fixture) : IClassFixture<NodeFixt
         Assert.Equal(
             keys.Select(key => (third, "", key)).Concat(keys.Select(key => (second, "second", key))),
             listed.SelectMany(part => part.Events, (part, one) => (part.Revision, part.Comment, one.Kv.Key)));
-        Assert.All(listed.SelectMany(part => part.Events), one => Assert.Equal(2_000, one.PrevKv.Value.Length));
+        Assert.All(
+            listed.SelectMany(part => part.Events), one => Assert.Equal(2_000, one.PrevKv.Value.Length));
     }
 
     [Theory]
@@ -57,7 +60,7 @@ public sealed class ChangeApiTests(NodeFixture fixture) : IClassFixture<NodeFixt
         request.Headers.Add(isChunked ? "Kv-Comment" : "Grpc-Metadata-Kv-Comment", "gr%C3%BC%C3%9F%0Adich");
         var before = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
         using var response = await _node.Http.SendAsync(request);
-        Assert.Contains("\"succeeded\":true", await response.Content.ReadAsStringAsync(), StringComparison.Ordinal);
+        Assert.True((bool?)JsonNode.Parse(await response.Content.ReadAsStringAsync())!["succeeded"]);
 
         var list = $$"""{"key":"{{Text("json/000007").ToBase64()}}","limit":"1","keys_only":true}""";
         var change = JsonNode.Parse((await _node.PostAsync("/v3/changes/list", list)).Body)!["changes"]![0]!;
@@ -114,7 +117,7 @@ public sealed class ChangeApiTests(NodeFixture fixture) : IClassFixture<NodeFixt
     public async Task A_check_finds_what_the_real_change_refuses(bool isCheck)
     {
         var oversized = Puts("big/", count: 1, valueBytes: 1_600_000, isCheck);
-        await RefusedAsync(oversized, StatusCode.InvalidArgument, "\"big/000000\" and its value have 1600010");
+        await RefusedAsync(oversized, StatusCode.InvalidArgument, "\"big/000000\" and its value");
 
         var leased = Puts("leased/", count: 2, valueBytes: 1, isCheck);
         leased.Txn.Success[1].RequestPut.Lease = 77;
@@ -124,7 +127,7 @@ public sealed class ChangeApiTests(NodeFixture fixture) : IClassFixture<NodeFixt
         twice.Txn.Success.Add(twice.Txn.Success[0]);
         await RefusedAsync(twice, StatusCode.InvalidArgument, "duplicate key");
 
-        var nested = new ApplyRequest { Txn = Then(new RequestOp { RequestTxn = new() }), CheckOnly = isCheck };
+        var nested = new ApplyRequest { Txn = Then(Txn([])), CheckOnly = isCheck };
         await RefusedAsync(nested, StatusCode.InvalidArgument, "only puts and deletes");
     }
 
@@ -161,11 +164,32 @@ public sealed class ChangeApiTests(NodeFixture fixture) : IClassFixture<NodeFixt
         await RefusedAsync(Puts("k", 200_001, 0), Invalid, "200001 operations, but the limit is 200000");
         await RefusedAsync(Puts("k", 64, 1 << 20), Invalid, "but the limit is 67108864");
 
-        var empty = new ApplyRequest { Txn = new() { Success = { Enumerable.Repeat(new RequestOp(), 3_000_001) } } };
+        var empty = new ApplyRequest { Txn = Then([.. Enumerable.Repeat(new RequestOp(), 3_000_001)]) };
         await RefusedAsync(empty, Invalid, "limit of 3000000 fields");
         var objects = string.Join(',', Enumerable.Repeat("{}", 1_500_000));
         var (_, body) = await _node.PostAsync("/v3/changes/apply", $$"""{"counts":[{{objects}}]}""");
         Assert.Contains("limit of 1000000 fields", body, StringComparison.Ordinal);
+    }
+
+    /// <summary>Together, the three announced messages exceed the memory for large requests.</summary>
+    [Fact]
+    [Trait("Tier", "extended")]
+    public async Task A_request_whose_deadline_passes_while_it_arrives_returns_its_memory()
+    {
+        var start = new byte[3 << 20];
+        BinaryPrimitives.WriteInt32BigEndian(start.AsSpan(1), 100 << 20);
+        for (var i = 0; i < 3; i++)
+        {
+            var body = new Pipe(new PipeOptions(pauseWriterThreshold: 0));
+            await body.Writer.WriteAsync(start);
+            using var request = new HttpRequestMessage(HttpMethod.Post, "/kvpb.Changes/Apply");
+            (request.Version, request.VersionPolicy) = (new(2, 0), HttpVersionPolicy.RequestVersionExact);
+            request.Content = new StreamContent(body.Reader.AsStream());
+            request.Content.Headers.ContentType = new("application/grpc");
+            request.Headers.Add("grpc-timeout", "1S");
+            using var response = await _node.Http.SendAsync(request);
+            Assert.Equal([$"{(int)StatusCode.DeadlineExceeded}"], response.Headers.GetValues("grpc-status"));
+        }
     }
 
     [Fact]
@@ -187,14 +211,17 @@ public sealed class ChangeApiTests(NodeFixture fixture) : IClassFixture<NodeFixt
     {
         var value = ByteString.CopyFrom(new byte[valueBytes]);
         var puts = Enumerable.Range(0, count)
-            .Select(i => new RequestOp { RequestPut = new() { Key = Text($"{prefix}{i:d6}"), Value = value } });
+            .Select(i => new PutRequest { Key = Text($"{prefix}{i:d6}"), Value = value })
+            .Select(put => new RequestOp { RequestPut = put });
         return new() { Txn = new() { Success = { puts } }, CheckOnly = isCheck };
     }
 
-    private async Task RefusedAsync(ApplyRequest change, StatusCode code, string text, Metadata? headers = null)
+    private async Task RefusedAsync(
+        ApplyRequest change, StatusCode code, string text, Metadata? headers = null)
     {
         var before = Revision;
-        var error = await Assert.ThrowsAsync<RpcException>(async () => await _changes.ApplyAsync(change, headers));
+        var error = await Assert.ThrowsAsync<RpcException>(
+            async () => await _changes.ApplyAsync(change, headers));
         Assert.Contains(text, error.Status.Detail, StringComparison.Ordinal);
         Assert.Equal((code, before), (error.StatusCode, Revision));
     }

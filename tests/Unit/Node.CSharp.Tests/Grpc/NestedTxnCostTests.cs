@@ -20,7 +20,7 @@ public sealed class NestedTxnCostTests
         var nested = keys.Select((key, i) => new RequestOp
         {
             RequestTxn = Then(
-                new RequestOp { RequestDeleteRange = new() { Key = UnsafeByteOperations.UnsafeWrap(key.Memory) } },
+                new() { RequestDeleteRange = new() { Key = UnsafeByteOperations.UnsafeWrap(key.Memory) } },
                 Put($"p{i}")),
         });
         TxnMessages.ToCore(new TxnRequest { Success = { nested } }, operationsMax: int.MaxValue);
