@@ -3,8 +3,10 @@ using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Grpc.Core;
 using Kv.Node.Api.Auth;
+using Kv.Node.Api.Grpc;
 using Kv.Node.Api.Http;
 using Kv.Node.Api.Json;
+using Kv.Node.Console.Changes;
 using Kv.Node.Engine.Replication;
 using Kv.Node.Options;
 using Kv.Node.Protocol;
@@ -17,7 +19,7 @@ namespace Kv.Node.Console;
 /// everything else, its pages use the API like any other client.</summary>
 internal sealed class ConsoleHttp(
     ReplicatedStore store, NodeOptions options, RpcGate gate, ClusterFigures cluster, LeaderChange leader,
-    KeyQuestions questions)
+    KeyQuestions questions, RpcCatalog rpcs)
 {
     private const string Root = "/console";
 
@@ -31,6 +33,8 @@ internal sealed class ConsoleHttp(
     private const string ContentSecurityPolicy =
         "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data: blob:; connect-src 'self'; "
         + "base-uri 'none'; form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'; trusted-types 'none'";
+
+    private readonly ChangeEndpoint _changes = new(store, rpcs, gate);
 
     /// <summary>Serves requests for the console, and redirects browsers from <c>/</c> to it.</summary>
     /// <returns>Null for all other requests.</returns>
@@ -74,6 +78,13 @@ internal sealed class ConsoleHttp(
             return;
         }
 
+        if (path is "api/preview" or "api/apply" && HttpMethods.IsPost(context.Request.Method))
+        {
+            var writes = path == "api/apply";
+            await ServeAllowedAsync(context, AccessRule.User, () => _changes.ServeAsync(context, writes));
+            return;
+        }
+
         if (path is "api/leader" or "api/yaml" && HttpMethods.IsPost(context.Request.Method))
         {
             await (path == "api/leader" ? ServeLeaderAsync(context) : ServeYamlAsync(context));
@@ -107,7 +118,6 @@ internal sealed class ConsoleHttp(
         Name: options.ConsoleName,
         Color: options.ConsoleColor,
         Version: ProductVersion.Product,
-        MaxTxnOps: options.MaxTxnOps,
         Outage: cluster.FindOutage(),
         // The cluster key's authority cannot verify a company's certificate.
         HasAuthority: options.ClientTls is { UsesClusterKey: true, HasCertificate: false }

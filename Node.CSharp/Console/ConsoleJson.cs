@@ -8,12 +8,11 @@ namespace Kv.Node.Console;
 /// <param name="HasUsers">True if users must log in.</param>
 /// <param name="Name">The cluster's name in the console; may be empty.</param>
 /// <param name="Color">The cluster's color in the console; may be empty.</param>
-/// <param name="MaxTxnOps">Maximum number of operations per transaction.</param>
 /// <param name="Outage">See <see cref="ClusterFigures.FindOutage"/>.</param>
 /// <param name="HasAuthority">Whether the cluster has its own certificate authority, which clients must be given.</param>
 /// <param name="HasKerberos">Whether people can sign in with their domain accounts.</param>
 internal sealed record ConsoleSettings(
-    bool MayWrite, bool HasUsers, string Name, string Color, string Version, int MaxTxnOps, string? Outage,
+    bool MayWrite, bool HasUsers, string Name, string Color, string Version, string? Outage,
     bool HasAuthority, bool HasKerberos);
 
 /// <summary>Requests the first error in a YAML text.</summary>

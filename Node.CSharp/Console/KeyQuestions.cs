@@ -182,7 +182,7 @@ internal sealed class KeyQuestions(
             : Math.Max(question.From, question.To) > state.Revision ? StoreError.FutureRevision
             : StoreError.None);
 
-        List<KeyChange> changes = [];
+        List<ChangedKey> changes = [];
         var rows = state.RowsFrom(Math.Max(question.From + 1, question.Next), question.NextChange);
         foreach (var (seen, row) in rows.TakeWhile(row => row.ModRevision <= question.To).Index())
         {
@@ -198,7 +198,7 @@ internal sealed class KeyQuestions(
                 && state.Get(row.Key, question.From) is var before
                 && (before is not null || after is not null))
             {
-                changes.Add(new KeyChange(row.Key.ToArray(), RowFacts.Of(before), RowFacts.Of(after)));
+                changes.Add(new ChangedKey(row.Key.ToArray(), RowFacts.Of(before), RowFacts.Of(after)));
             }
         }
 

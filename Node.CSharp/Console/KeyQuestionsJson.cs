@@ -87,10 +87,10 @@ internal sealed record ChangesQuestion : KeyQuestion
 
 /// <param name="Changes">The changed keys. A key that was deleted several times may appear more than once.</param>
 /// <param name="Next">The position to continue from; null at the end.</param>
-internal sealed record ChangesAnswer(IReadOnlyList<KeyChange> Changes, long? Next, long NextChange);
+internal sealed record ChangesAnswer(IReadOnlyList<ChangedKey> Changes, long? Next, long NextChange);
 
 /// <summary>A key before and after the change; null if it did not exist.</summary>
-internal sealed record KeyChange(byte[] Key, RowFacts? Before, RowFacts? After);
+internal sealed record ChangedKey(byte[] Key, RowFacts? Before, RowFacts? After);
 
 /// <summary>Requests the clients that hold or wait for locks and elections in a key range.</summary>
 internal sealed record QueuesQuestion : KeyQuestion;

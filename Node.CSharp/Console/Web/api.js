@@ -71,8 +71,9 @@ export function signOut() {
 }
 
 /** Calls an RPC: call('/v3/kv/range', { key: btoa('a') }). */
-export function call(path, body = {}, signal) {
-  return send(path, { method: 'POST', headers: { 'Content-Type': 'application/json' }, body: JSON.stringify(body), signal });
+export function call(path, body = {}, signal = undefined, { headers, patience } = {}) {
+  const request = { method: 'POST', body: JSON.stringify(body), signal };
+  return send(path, { ...request, headers: { ...headers, 'Content-Type': 'application/json' } }, patience);
 }
 
 /** Reads a JSON document from the node, such as one below /console/api/. */
@@ -134,7 +135,7 @@ async function send(path, request, patience = patienceMs, mayEndSession = true) 
       throw error;
     }
 
-    throw new ApiError(unavailable, 'the node is not responding');
+    throw Object.assign(new ApiError(unavailable, 'the node is not responding'), { isLost: true });
   }
 
   let answer;

@@ -1,25 +1,32 @@
 // Confirms and runs changes. A dialog first describes the change, and shows the equivalent commands.
 
-import { ApiError, call, permissionDenied, user } from './api.js';
-import { connected } from './commands.js';
+import { ApiError, permissionDenied, unavailable, user } from './api.js';
+import { fromText } from './bytes.js';
+import { connected, powershellText } from './commands.js';
 import { copyButton, fill, make, notify, openDialog, setText } from './dom.js';
 
 /** If describing a change takes longer than this, as for large values, wait until the user stops typing. */
 const quickMs = 30;
 const typingMs = 300;
 
+/** The limit of the node. */
+const commentBytesMax = 1_000;
+
 /**
  * Asks for confirmation, and then runs a change.
  * @param title describes the change
  * @param change { fields: input elements, what(): a sentence, lines(): { kvctl, powershell }, or null if there are no such
- *   commands, act(closed): runs the change, done: the message afterwards, or a function that returns it for the result of act(),
- *   warning(): a problem that the user should know before, or null, button, isDangerous, isWide }. what() or lines() throws
+ *   commands, act(closed, comment): runs the change,
+ *   done: the message afterwards, or a function that returns it for the result of act(),
+ *   warning(): a problem that the user should know before, or null, button, isDangerous, isWide,
+ *   hasComment, isDownload, results: elements below the description }. what() or lines() throws
  *   while the input is invalid, or Pending while it is incomplete. After an event "checked", they are called again.
  *   The signal "closed" fires with the end of the dialog. It must not abort a write, whose outcome would then be unknown.
  * @param signal closes the dialog
  */
-export function proposeChange(
-  title, { fields, what, lines, act, done, warning = () => null, button = title, isDangerous = false, isWide = false }, signal) {
+export function proposeChange(title, change, signal) {
+  const { fields, results, what, lines, act, done, warning = () => null, button = title } = change;
+  const { isDangerous = false, isWide = false, hasComment = false, isDownload = false } = change;
   return new Promise(resolve => {
     const sentence = make('p', { class: 'what' });
     const warned = make('p', { class: 'notice warn', role: 'status', hidden: true });
@@ -29,21 +36,30 @@ export function proposeChange(
     const commands = make('details', { open: !isWide && !matchMedia('(max-width: 40rem)').matches },
       make('summary', null, 'Equivalent commands'), kvctl.element, powershell.element);
     const apply = make('button', { class: isDangerous ? 'danger' : 'primary', type: 'submit', autofocus: !fields && !isDangerous }, button);
+    const comment = make('input', { id: 'change-comment', autocomplete: 'off' });
+    const override = make('button', { type: 'button', class: 'danger', onclick: leaveConflict });
+    const choice = make('p', { hidden: true }, override);
     const form = make('form', { oninput: describeSoon, onchecked: describe, onsubmit: submit, onkeydown: press },
       fields,
       sentence,
+      results,
+      hasComment && [make('label', { for: 'change-comment' }, 'Comment (optional)'), comment],
       commands);
     const closed = new AbortController();
-    let isDone = false;
+    let [isDone, isRunning] = [false, false];
+    /** While there is a ConflictError, only its own button continues, so a second click cannot overwrite. */
+    let conflict = null;
     /** Why the last attempt failed, until the user types something. */
     let failure = null;
     /** How long it took to describe the change, and the timer for the next time. */
     let [tookMs, waiting] = [0, null];
     const dialog = openDialog(title, form, close => [
-      warned, fault, make('button', { onclick: close, autofocus: !fields && isDangerous }, 'Cancel'), apply,
+      warned, fault, choice,
+      make('button', { onclick: close, autofocus: !fields && isDangerous }, 'Cancel'), apply,
     ], signal);
     dialog.classList.toggle('wide', isWide);
-    apply.addEventListener('click', () => form.requestSubmit());
+    // The first click of a double click may have changed what the button does.
+    apply.addEventListener('click', event => event.detail > 1 || form.requestSubmit());
     dialog.addEventListener('close', () => {
       closed.abort();
       resolve(isDone);
@@ -74,28 +90,57 @@ export function proposeChange(
       waiting = null;
       try {
         fill(sentence, what());
+        if (fromText(comment.value).length > commentBytesMax) {
+          throw new Error(`A comment can have at most ${commentBytesMax.toLocaleString('en')} bytes.`);
+        }
+
+        conflict = conflict?.applies() ? conflict : null;
         const { kvctl: unix = null, powershell: windows = null } = lines() ?? {};
         commands.hidden = windows === null;
         kvctl.show(unix);
-        powershell.show(windows && connected(windows));
+        powershell.show(windows && connected(windows + commentParameter()));
         const problem = warning();
         warned.hidden = problem === null;
         fill(warned, problem);
         setText(apply, problem === null ? button : `${button} anyway`);
-        apply.disabled = false;
-        fill(fault, failure);
+        apply.disabled = isRunning || conflict !== null;
+        choice.hidden = !conflict?.button;
+        setText(override, conflict?.button ?? '');
+        fill(fault, conflict?.message ?? failure);
       } catch (error) {
         kvctl.outdate();
         powershell.outdate();
         fill(fault, failure && [failure, ' '], error instanceof Pending ? make('span', { class: 'muted' }, error.message) : explain(error));
-        apply.disabled = true;
+        [apply.disabled, choice.hidden] = [true, true];
       }
 
       tookMs = performance.now() - started;
     }
 
+    function commentParameter() {
+      return comment.value === '' ? '' : ` -Comment ${powershellText(fromText(comment.value))}`;
+    }
+
+    function leaveConflict(event) {
+      if (event.detail > 1) {
+        return;
+      }
+
+      const { accept, writes } = conflict;
+      conflict = null;
+      accept();
+      describe();
+      if (writes) {
+        form.requestSubmit();
+      }
+    }
+
     function press(event) {
-      if (event.key === 'Enter' && (event.ctrlKey || event.metaKey) && !apply.disabled) {
+      // Browsers submit on Enter only if a form has one field. The editor's key comes before its value.
+      const isLine = event.target.matches('input:not([type]), input[type=password]');
+      const isFinal = event.target === comment || (isLine && !form.querySelector('textarea'));
+      const submits = event.ctrlKey || event.metaKey || (isFinal && !event.isComposing);
+      if (event.key === 'Enter' && submits && !apply.disabled) {
         event.preventDefault();
         form.requestSubmit();
       }
@@ -110,22 +155,34 @@ export function proposeChange(
         return;
       }
 
-      [apply.disabled, failure] = [true, null];
+      [apply.disabled, isRunning, failure] = [true, true, null];
       try {
-        const result = await act(closed.signal);
+        const result = await act(closed.signal, comment.value.toWellFormed());
         isDone = true;
         dialog.close();
         notify(typeof done === 'function' ? done(result) : done);
       } catch (error) {
-        if (dialog.open) {
-          failure = explain(error);
-          describe();
-        } else if (error.name !== 'AbortError') {
-          notify(`${title}: ${explain(error)}`, true);
-        }
+        isRunning = false;
+        report(isDownload ? error : withOutcome(error));
+      }
+    }
+
+    function report(error) {
+      if (dialog.open) {
+        conflict = error instanceof ConflictError ? error : null;
+        failure = conflict ? null : explain(error);
+        describe();
+      } else if (error.name !== 'AbortError') {
+        notify(`${title}: ${explain(error)}`, true);
       }
     }
   });
+}
+
+/** A write whose response is missing or late may still have been applied. */
+function withOutcome(error) {
+  const isOpen = error.isLost || (error.code === unavailable && error.message.includes('timed out'));
+  return isOpen ? new UnknownOutcome(error.message, 'Check the result before you repeat it.') : error;
 }
 
 /** Returns a user-friendly message for an error. */
@@ -135,25 +192,25 @@ export function explain(error) {
     : error.message;
 }
 
-/**
- * Runs the operations in a transaction, but only if the key has not changed: modRevision is its expected revision, or 0
- * if it must not exist. Otherwise throws an error, and nothing is written.
- */
-export async function guarded(key, modRevision, operation) {
-  const { succeeded } = await call('/v3/kv/txn', {
-    compare: [{ key: btoa(key), target: 'MOD', mod_revision: String(modRevision) }],
-    success: [operation],
-  });
-  if (!succeeded) {
-    throw new ConflictError('This key was changed by someone else, so nothing was saved.');
-  }
-}
-
 /** The input is not complete yet, which is not an error. */
 export class Pending extends Error {}
 
-/** The key has changed since the user saw it. */
-export class ConflictError extends Error {}
+/**
+ * Something has changed since the user saw it. The dialog stays blocked while applies() is true, unless the
+ * user presses the named button. That calls accept(), and also submits the form if "writes" is set.
+ */
+export class ConflictError extends Error {
+  constructor(message, { button = null, accept = () => {}, applies = () => true, writes = false } = {}) {
+    super(message);
+    Object.assign(this, { button, accept, applies, writes });
+  }
+}
+
+export class UnknownOutcome extends Error {
+  constructor(reason, advice) {
+    super(`The change may or may not have been applied (${reason}). ${advice}`);
+  }
+}
 
 /** Creates a command with a button that copies it. Before that, update() brings an outdated command up to date. */
 function copyable(name, update) {

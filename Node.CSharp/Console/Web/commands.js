@@ -102,16 +102,29 @@ export function deleteLines(key, modRevision) {
 }
 
 /** Copies or renames a key or a folder. kvctl has no command for it, but its transactions can do it for a few keys. */
-export function copyLines(from, to, rows, { isFolder, isMove, mayReplace }) {
-  const operations = rows.flatMap(({ key, value, lease }) => [
-    `put${lease === '0' ? '' : ` --lease=${hex(lease)}`} -- ${goText(to + key.slice(from.length))} ${goText(value)}`,
-    ...isMove ? [`del -- ${goText(key)}`] : [],
-  ]);
-  const line = transaction(rows.map(({ key, modRevision }) => `mod(${goText(key)}) = "${modRevision}"`), operations);
+export function copyLines(from, to, previewed, { isFolder, isMove }) {
+  const names = [from, to].map(isFolder ? powershellPrefix : powershellText).join(' ');
+  const flags = (isFolder ? ' -Prefix' : '') + (previewed.changed > 0 ? ' -Force' : '');
   return {
-    kvctl: line.length > lineBytesMax ? null : line,
-    powershell: `${isMove ? 'Rename' : 'Copy'}-KvKey ${[from, to].map(isFolder ? powershellPrefix : powershellText).join(' ')}${isFolder ? ' -Prefix' : ''}${mayReplace ? ' -Force' : ''}`,
+    kvctl: plannedTransaction(previewed),
+    powershell: `${isMove ? 'Rename' : 'Copy'}-KvKey ${names}${flags}`,
   };
+}
+
+/** Returns null if the change is too large for a command line. */
+function plannedTransaction({ keys }) {
+  if (keys.some(({ isDeleted, value }) => !isDeleted && value === null)) {
+    return null;
+  }
+
+  const conditions = keys.map(({ key, modRevision }) => `mod(${goText(atob(key))}) = "${modRevision}"`);
+  const operations = keys.map(({ key, value, lease, isDeleted }) => {
+    const leased = lease === '0' ? '' : ` --lease=${hex(lease)}`;
+    const name = goText(atob(key));
+    return isDeleted ? `del -- ${name}` : `put${leased} -- ${name} ${goText(atob(value))}`;
+  });
+  const line = transaction(conditions, operations);
+  return line.length > lineBytesMax ? null : line;
 }
 
 /** Quotes a prefix for PowerShell. Unless the prefix is a folder, the module needs a * after it. */

@@ -208,6 +208,11 @@ export function menu(label, items) {
   }
 }
 
+/** showCount(1200, 'key') → "1,200 keys". */
+export function showCount(count, noun) {
+  return `${count.toLocaleString('en')} ${noun}${count === 1 ? '' : 's'}`;
+}
+
 const units = ['B', 'KiB', 'MiB', 'GiB', 'TiB'];
 
 /** 1536 → "1.5 KiB". */

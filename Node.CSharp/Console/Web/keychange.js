@@ -1,11 +1,13 @@
 // Creates, edits, restores and deletes keys.
 
 import { call } from './api.js';
-import { after, fromText, interval, label, utf8 } from './bytes.js';
-import { ConflictError, guarded, proposeChange } from './change.js';
+import { makeWriter } from './apply.js';
+import { fromText, label, utf8 } from './bytes.js';
+import { ConflictError, explain, proposeChange } from './change.js';
 import { deleteFolderLines, deleteLines, hex, putLines } from './commands.js';
 import { showChanges } from './diff.js';
-import { fill, make, showBytes } from './dom.js';
+import { fill, make, showBytes, showCount } from './dom.js';
+import { proposePlan } from './plan.js';
 import { valueField } from './valuefield.js';
 
 /**
@@ -17,7 +19,7 @@ export async function editKey(key, row, signal, prefix = '') {
   const value = valueField(row?.value ?? '', () => key === null ? name.value : utf8(key) ?? '');
   const changes = make('div');
   const lease = make('input', {
-    id: 'edit-lease', autocapitalize: 'none', spellcheck: 'false', value: row && row.lease !== '0' ? hex(row.lease) : '',
+    id: 'edit-lease', autocapitalize: 'none', spellcheck: 'false', value: showLease(row),
   });
   const target = () => key ?? fromText(name.value);
   const leaseId = () => {
@@ -27,8 +29,9 @@ export async function editKey(key, row, signal, prefix = '') {
 
     return BigInt(`0x${lease.value.trim() || '0'}`).toString();
   };
-  /** The version that the text replaces. */
-  let replaced = row;
+  const write = makeWriter();
+  /** The version that the text replaces, and the key for which that was read. */
+  let [replaced, replacedKey] = [row, key];
   const isDone = await proposeChange(key === null ? 'Add a key' : `Edit ${label(key)}`, {
     fields: [
       key === null && [make('label', { for: 'edit-key' }, 'Key'), name],
@@ -40,6 +43,10 @@ export async function editKey(key, row, signal, prefix = '') {
     ],
     what() {
       const bytes = value.bytes();
+      if (replacedKey !== target()) {
+        [replaced, replacedKey] = [null, target()];
+      }
+
       fill(changes, replaced && [make('h3', null, 'Changes'), showChanges(replaced.value, bytes)]);
       if (target() === '') {
         throw new Error('Enter a key.');
@@ -51,33 +58,65 @@ export async function editKey(key, row, signal, prefix = '') {
     },
     warning: value.problem,
     lines: () => putLines(target(), value.bytes(), leaseId(), replaced?.modRevision ?? 0),
-    async act() {
+    async act(closed, comment) {
+      const order = writing(target(), value.bytes(), leaseId(), replaced?.modRevision ?? 0);
+      const written = target();
       // The user may have saved before the text was checked.
       if (await value.check().catch(() => false)) {
         throw new Error('Nothing was saved, because the text has an error.');
       }
 
       try {
-        await put(target(), value.bytes(), leaseId(), replaced?.modRevision ?? 0);
+        await write(order, comment);
       } catch (error) {
-        if (!(error instanceof ConflictError)) {
-          throw error;
-        }
-
-        replaced = await readKey(target(), 0);
-        // By the next frame, the dialog shows the new differences.
-        requestAnimationFrame(() => changes.scrollIntoView({ block: 'nearest' }));
-        throw new Error(replaced
-          ? `Someone else has saved revision ${replaced.modRevision} of this key. Nothing was overwritten, and your text is kept. `
-            + 'Compare both under “Changes”. Saving again replaces their value.'
-          : 'Someone else has deleted this key. Your text is kept. Saving again creates the key.');
+        throw error instanceof ConflictError ? await explainConflict(written) : error;
       }
     },
+    hasComment: true,
     done: 'Key saved.',
     button: 'Save',
     isWide: true,
   }, signal);
   return isDone ? target() : null;
+
+  /** Shows the other version. Only the button of the conflict replaces it. */
+  async function explainConflict(written) {
+    // A member that is behind would return the version that the user has already seen.
+    const { kvs } = await call('/v3/kv/range', { key: btoa(written) }).catch(error => {
+      throw new Error(`Someone else has changed this key, so nothing was saved: ${explain(error)}`);
+    });
+    const theirs = kvs ? rowOf(kvs[0]) : null;
+    const note = adoptLease(theirs);
+    [replaced, replacedKey] = [theirs, written];
+    // By the next frame, the dialog shows the new differences.
+    requestAnimationFrame(() => changes.scrollIntoView({ block: 'nearest' }));
+    const options = { writes: true, applies: () => replacedKey === written };
+    if (theirs === null) {
+      const message = 'Someone else has deleted this key. Your text is kept.';
+      return new ConflictError(message + note, { ...options, button: 'Create the key again' });
+    }
+
+    const message = `Someone else has saved revision ${theirs.modRevision} of this key. `
+      + 'Nothing was overwritten, and your text is kept. Compare both under “Changes”.';
+    return new ConflictError(message + note, { ...options, button: 'Overwrite their version' });
+  }
+
+  /** Keeps an old lease from returning with the text. Returns a sentence if the lease has changed. */
+  function adoptLease(theirs) {
+    if (key === null && theirs?.lease !== '0') {
+      return theirs ? ` It has the lease ${showLease(theirs)}.` : '';
+    }
+
+    if (theirs === null || showLease(theirs) === showLease(replaced)) {
+      return '';
+    }
+
+    if (lease.value.trim() === showLease(replaced)) {
+      lease.value = showLease(theirs);
+    }
+
+    return theirs.lease === '0' ? ' Its lease was removed.' : ` Its lease is now ${showLease(theirs)}.`;
+  }
 }
 
 /** Restores a past value. */
@@ -85,22 +124,27 @@ export async function restoreKey(key, old, signal) {
   const now = await readKey(key, 0, signal);
   const modRevision = now?.modRevision ?? 0;
   const lease = now?.lease ?? '0';
+  const write = makeWriter();
   return proposeChange('Restore a value', {
     what: () => `This writes the value of revision ${old.modRevision} (${showBytes(old.value.length)}) to “${label(key)}” again`
       + `${now ? `, and replaces the value of revision ${modRevision}` : ', which does not exist now'}.`,
     warning: () => old.lease !== '0' && lease === '0' ? 'This value had a lease, but the restored key will never expire.' : null,
     lines: () => putLines(key, old.value, lease, modRevision),
-    act: () => put(key, old.value, lease, modRevision),
+    act: (closed, comment) => write(writing(key, old.value, lease, modRevision), comment),
+    hasComment: true,
     done: 'Value restored.',
     button: 'Restore',
   }, signal);
 }
 
 export function deleteKey(key, row, signal) {
+  const write = makeWriter();
   return proposeChange('Delete a key', {
     what: () => `This deletes “${label(key)}”, unless it has changed since revision ${row.modRevision}.`,
     lines: () => deleteLines(key, row.modRevision),
-    act: () => guarded(key, row.modRevision, { request_delete_range: { key: btoa(key) } }),
+    act: (closed, comment) =>
+      write({ action: 'Write', key: btoa(key), modRevision: row.modRevision }, comment),
+    hasComment: true,
     done: 'Key deleted. It stays in the history until the next compaction.',
     button: 'Delete',
     isDangerous: true,
@@ -108,25 +152,13 @@ export function deleteKey(key, row, signal) {
 }
 
 /** Deletes all keys with a prefix. */
-export async function deleteFolder(prefix, signal) {
-  const { count = '0', header } = await call('/v3/kv/range', { ...interval(prefix), count_only: true }, signal);
-  return proposeChange('Delete many keys', {
-    what: () => `This deletes all ${Number(count).toLocaleString('en')} keys that begin with “${label(prefix)}”, in one transaction. `
-      + `Nothing is deleted if one of them has changed since revision ${header.revision}.`,
+export function deleteFolder(prefix, signal) {
+  return proposePlan('Delete many keys', {
+    order: () => ({ action: 'Delete', key: btoa(prefix) }),
+    what: ({ deleted }) => `This deletes all ${deleted.toLocaleString('en')} keys that begin with `
+      + `“${label(prefix)}”, in one revision.`,
     lines: () => deleteFolderLines(prefix),
-    async act() {
-      const { succeeded, responses } = await call('/v3/kv/txn', {
-        // The comparison must be true for every key in the range.
-        compare: [{ key: btoa(prefix), range_end: btoa(after(prefix)), target: 'MOD', result: 'LESS', mod_revision: String(Number(header.revision) + 1) }],
-        success: [{ request_delete_range: interval(prefix) }],
-      });
-      if (!succeeded) {
-        throw new Error('One of the keys was changed by someone else, so nothing was deleted.');
-      }
-
-      return Number(responses[0].response_delete_range.deleted ?? 0);
-    },
-    done: deleted => `${deleted.toLocaleString('en')} keys deleted.`,
+    done: ({ deleted }) => `${showCount(deleted, 'key')} deleted.`,
     button: 'Delete',
     isDangerous: true,
   }, signal);
@@ -160,11 +192,10 @@ export function isClaim({ key, value, lease, createRevision, modRevision }) {
     || (modRevision > createRevision && /^[0-9a-f]{15,16}$/i.test(id)));
 }
 
-/** Returns the sentence that counts the keys with a lease that are left out; empty for none. */
-export function showSkipped(count) {
-  return count === 0 ? '' : ` ${count === 1 ? '1 expiring key is' : `${count.toLocaleString('en')} expiring keys are`} skipped.`;
+function showLease(row) {
+  return row && row.lease !== '0' ? hex(row.lease) : '';
 }
 
-function put(key, value, lease, modRevision) {
-  return guarded(key, modRevision, { request_put: { key: btoa(key), value: btoa(value), lease } });
+function writing(key, value, lease, modRevision) {
+  return { action: 'Write', key: btoa(key), value: btoa(value), lease, modRevision };
 }

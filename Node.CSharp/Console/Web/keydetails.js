@@ -1,29 +1,26 @@
 // Shows one key: its value, its properties and its history.
 
-import { call, settings, stream } from './api.js';
+import { call, settings } from './api.js';
 import { label, utf8 } from './bytes.js';
 import { explain } from './change.js';
 import { hex } from './commands.js';
 import { copyKeys } from './copykeys.js';
-import { showChanges } from './diff.js';
 import { copyButton, fill, make, menu, setText, showBytes, showSeconds } from './dom.js';
 import { deleteKey, editKey, readKey, restoreKey, rowOf } from './keychange.js';
+import { makeHistory } from './keyhistory.js';
 import { follow } from './live.js';
 import { timesOf } from './moment.js';
 import { addShortcuts } from './shortcuts.js';
 import { save, showValue } from './value.js';
 
-/** Maximum number of versions to keep and show. */
-const versionsMax = 500;
-
 /**
  * Shows a key at a revision, or keeps it up to date if the revision is 0. Offers changes if the user has permission.
  * title is the element that names the key. onmove(key) is called after the key has been copied or renamed.
  */
-export async function showKey(element, key, title, { revision, oldest, mayChange, onmove }, signal) {
+export async function showKey(element, key, title, { revision, mayChange, onmove }, signal) {
   const content = make('div');
   const actions = make('span', { class: 'actions' });
-  const versions = history(key, oldest, mayChange, signal);
+  const versions = makeHistory(key, mayChange, signal);
   /** The shown version of the key; null if it does not exist. */
   let row = null;
   const copy = options => copyKeys(key, options, signal).then(name => name !== null && onmove(name));
@@ -128,74 +125,4 @@ function timeLeft(lease, signal) {
   };
   count().catch(error => signal.aborted || setText(element, explain(error)));
   return element;
-}
-
-/** Lists every change to the key in the available history, newest first, and adds new ones. */
-function history(key, oldest, mayChange, signal) {
-  const list = make('ol', { class: 'versions' });
-  const value = make('div');
-  const element = make('details', { class: 'history', ontoggle: start }, make('summary', null, 'History'), list, value);
-  let isStarted = false;
-  let shown = new AbortController();
-  /** The value before the next version; null if the key did not exist. */
-  let last = null;
-  return element;
-
-  async function start() {
-    if (isStarted || !element.open) {
-      return;
-    }
-
-    isStarted = true;
-    try {
-      const first = await readKey(key, oldest, signal);
-      add(first ? [{ ...first, isFirst: true }] : []);
-      await stream('/v3/watch', [{ create_request: { key: btoa(key), start_revision: String(oldest + 1) } }], ({ events, canceled, cancel_reason: reason }) => {
-        if (canceled) {
-          fill(value, make('p', { class: 'fault' }, `The history cannot be read: ${reason}.`));
-        }
-
-        add((events ?? []).map(({ type, kv }) => ({ ...rowOf(kv), isDeleted: type === 'DELETE' })));
-      }, signal);
-    } catch (error) {
-      if (!signal.aborted) {
-        fill(value, make('p', { class: 'fault' }, explain(error)));
-      }
-    }
-  }
-
-  function add(versions) {
-    const times = new Map();
-    for (const version of versions) {
-      [version.before, last] = [last, version.isDeleted ? null : version.value];
-    }
-
-    for (const version of versions.slice(-versionsMax)) {
-      const time = make('span', { class: 'muted' });
-      times.set(version.modRevision, time);
-      list.prepend(make('li', null,
-        make('button', { disabled: version.isDeleted, onclick: event => showVersion(version, event.target) }, `Revision ${version.modRevision}`),
-        make('span', null, version.isDeleted ? 'deleted' : showBytes(version.value.length)),
-        time));
-    }
-
-    while (list.childElementCount > versionsMax) {
-      list.lastChild.remove();
-    }
-
-    const revisions = [...times.keys()];
-    timesOf(revisions, signal).then(texts => texts.forEach((text, at) => setText(times.get(revisions[at]), text)), () => {});
-  }
-
-  function showVersion(version, button) {
-    shown.abort();
-    shown = new AbortController();
-    list.querySelector('[aria-pressed=true]')?.removeAttribute('aria-pressed');
-    button.setAttribute('aria-pressed', 'true');
-    fill(value,
-      make('h3', null, `Value of revision ${version.modRevision}`),
-      mayChange && make('button', { onclick: () => restoreKey(key, version, signal) }, 'Restore this value'),
-      version.before !== null && [make('h3', null, 'Changes'), showChanges(version.before, version.value)],
-      showValue(version.value, AbortSignal.any([signal, shown.signal])));
-  }
 }

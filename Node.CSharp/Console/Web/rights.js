@@ -53,9 +53,24 @@ function rightsOf(isRoot, permissions) {
         .filter(granted => granted.permType !== 'WRITE')
         .map(granted => ({ start: granted.start > prefix ? granted.start : prefix, end: earlier(granted.end, end) }))
         .filter(part => part.end === '\0' || part.start < part.end);
-      return parts.length === 0 ? [interval(prefix)] : parts.map(part => ({ key: btoa(part.start), range_end: btoa(part.end) }));
+      return parts.length === 0 ? [interval(prefix)] : merged(parts);
     },
   };
+}
+
+/** Sorts ranges and joins those that overlap, so that no key is in two of them. */
+function merged(parts) {
+  const joined = [];
+  for (const part of parts.toSorted((a, b) => Number(a.start > b.start) - Number(a.start < b.start))) {
+    const last = joined.at(-1);
+    if (!last || (last.end !== '\0' && last.end < part.start)) {
+      joined.push({ ...part });
+    } else if (earlier(last.end, part.end) === last.end) {
+      last.end = part.end;
+    }
+  }
+
+  return joined.map(({ start, end }) => ({ key: btoa(start || '\0'), range_end: btoa(end) }));
 }
 
 /** Returns the earlier end of two ranges. */

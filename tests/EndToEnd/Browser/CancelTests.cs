@@ -9,27 +9,6 @@ namespace Browser;
 public sealed class CancelTests(Store store) : IClassFixture<Store>
 {
     [Fact]
-    public async Task A_cancelled_import_stops_after_its_transaction_and_reports_what_it_wrote()
-    {
-        await store.FillAsync(2_500, i => $"source/{i:D4}");
-        await Chromium.VisitAsync(store.Page("keys?folder=source/"), async page =>
-        {
-            await page.GetByRole(AriaRole.Button, new() { Name = "Export", Exact = true }).ClickAsync();
-            var download = await page.RunAndWaitForDownloadAsync(() => page.DialogButton("Export").ClickAsync());
-            await page.GetByRole(AriaRole.Button, new() { Name = "Import", Exact = true }).ClickAsync();
-            await page.GetByRole(AriaRole.Dialog).GetByLabel("Folder").FillAsync("target/");
-            await page.GetByRole(AriaRole.Dialog).GetByLabel("File").SetInputFilesAsync(await download.PathAsync());
-            await Expect(page.GetByRole(AriaRole.Dialog)).ToContainTextAsync("This writes 2,500 keys");
-
-            page.Dialog += (_, question) => question.AcceptAsync();
-            await (await CancelDuringAsync(page, "Import", "/v3/kv/txn", "request_put")).ContinueAsync();
-
-            await Expect(page.Locator(".notices")).ToContainTextAsync("Import: Cancelled. 1,000 of 2,500 keys were written.");
-            Assert.Equal(("999", null), (await store.GetAsync("target/0999"), await store.GetAsync("target/1000")));
-        });
-    }
-
-    [Fact]
     public async Task A_cancelled_export_aborts_its_request_without_an_error()
     {
         await store.PutAsync("export/a", "1");
@@ -72,11 +51,11 @@ public sealed class CancelTests(Store store) : IClassFixture<Store>
         await Chromium.VisitAsync(store.Page("keys?key=late"), async page =>
         {
             await page.Locator(".details").ChooseAsync("Delete");
-            var held = await CancelDuringAsync(page, "Delete", "/v3/kv/txn", "request_delete_range");
+            var held = await CancelDuringAsync(page, "Delete", "/console/api/apply", "Write");
             await store.PutAsync("late", "new");
             await held.ContinueAsync();
 
-            await Expect(page.Locator(".notices")).ToContainTextAsync("This key was changed by someone else");
+            await Expect(page.Locator(".notices")).ToContainTextAsync("The key 'late' has changed");
             Assert.Equal("new", await store.GetAsync("late"));
         });
     }

@@ -30,16 +30,17 @@ public sealed class FolderTests(Store store) : IClassFixture<Store>
             Assert.Equal(Bytes, await store.GetAsync([.. "to/bytes"u8, .. Bytes]));
 
             await page.Locator(".details").ChooseAsync("Rename");
-            await dialog.GetByLabel("New name").FillAsync("to/deeper/");
-            await Expect(dialog).ToContainTextAsync("A folder cannot be moved into itself.");
-            await dialog.GetByLabel("New name").FillAsync("renamed/");
+            await dialog.GetByLabel("New name").FillAsync("renamed");
+            await Expect(dialog.GetByRole(AriaRole.Listitem).First).ToHaveTextAsync("addrenamed/000");
             var rename = dialog.GetByRole(AriaRole.Button, new() { Name = "Rename", Exact = true });
             await Expect(rename).ToBeEnabledAsync();
             // Another client changes a key after the user has seen the folder.
             await store.PutAsync("to/007", "newer");
             await rename.ClickAsync();
-            await Expect(dialog).ToContainTextAsync("Someone else has changed one of these keys. Nothing was written.");
+            await Expect(dialog).ToContainTextAsync("The key 'to/007' has changed in the meantime.");
             Assert.Equal((0, 0), await CountAsync("renamed/"));
+            await Expect(rename).ToBeDisabledAsync();
+            await page.DialogButton("Review again").ClickAsync();
             await rename.ClickAsync();
             await Expect(page.Locator(".details h2")).ToHaveTextAsync("renamed/");
             Assert.Equal((301, 1), await CountAsync("renamed/"));
@@ -158,12 +159,12 @@ public sealed class FolderTests(Store store) : IClassFixture<Store>
             var dialog = page.GetByRole(AriaRole.Dialog);
             var restore = dialog.GetByRole(AriaRole.Button, new() { Name = "Restore", Exact = true });
             await page.Locator(".details").ChooseAsync("Restore");
-            await Expect(dialog).ToContainTextAsync("This restores 2 and deletes 1 keys in “undo/”");
+            await Expect(dialog).ToContainTextAsync("This restores 2 keys and deletes 1 key in “undo/”");
             await dialog.GetByRole(AriaRole.Button, new() { Name = "undo/000" }).ClickAsync();
             await Expect(dialog.GetByRole(AriaRole.Region, new() { Name = "Value" }).Last).ToHaveTextAsync("wrong");
             await store.PutAsync("undo/002", "newer");
             await restore.ClickAsync();
-            await Expect(dialog).ToContainTextAsync("Someone else has changed one of these keys. Nothing was written.");
+            await Expect(dialog).ToContainTextAsync("changed in the meantime. Nothing was written.");
             Assert.Equal("wrong", await store.GetAsync("undo/000"));
 
             await dialog.GetByRole(AriaRole.Button, new() { Name = "Cancel" }).ClickAsync();
@@ -171,6 +172,82 @@ public sealed class FolderTests(Store store) : IClassFixture<Store>
             await restore.ClickAsync();
             await Expect(page.GetByText("Folder restored.")).ToBeVisibleAsync();
             Assert.Equal(("right", "1", "2", null), (await store.GetAsync("undo/000"), await store.GetAsync("undo/001"), await store.GetAsync("undo/002"), await store.GetAsync("undo/new")));
+        });
+    }
+
+    [Fact]
+    public async Task A_rename_of_100_000_keys_is_one_revision_and_a_larger_one_names_the_limit()
+    {
+        await store.FillAsync(100_000, i => $"many/{i:D6}");
+        await store.PutAsync("many/extra", "");
+        await Chromium.VisitAsync(
+            store.Page("keys?folder=many/"),
+            async page =>
+            {
+                await page.Locator(".details").ChooseAsync("Rename");
+                await page.GetByLabel("New name").FillAsync("most/");
+                await Expect(page.GetByText("it has 100001 keys, and the limit is 100000"))
+                    .ToBeVisibleAsync();
+                await Expect(page.DialogButton("Rename")).ToBeDisabledAsync();
+
+                await store.DeleteAsync("many/extra");
+                var before = await store.RevisionAsync();
+                await page.DialogButton("Check again").ClickAsync();
+                await page.DialogButton("Rename").ClickAsync();
+                await Expect(page.GetByText("Renamed.")).ToBeVisibleAsync();
+                Assert.Equal(before + 1, await store.RevisionAsync());
+                Assert.Equal((100_000, 1), await CountAsync("most/"));
+            },
+            expected: "status of 400");
+    }
+
+    [Fact]
+    public async Task A_large_import_is_one_revision_keeps_leases_and_takes_the_folder_of_the_last_file()
+    {
+        await FillWithLeasesAsync("second/", 0x53);
+        await Chromium.VisitAsync(store.Page("keys"), async page =>
+        {
+            await page.GetByRole(AriaRole.Button, new() { Name = "Import", Exact = true }).ClickAsync();
+            await page.GetByLabel("File from").SetInputFilesAsync(FileOf("first/", 1));
+            await Expect(page.Locator(".planned li")).ToHaveTextAsync(["addfirst/session"]);
+            await page.GetByLabel("File from").SetInputFilesAsync(FileOf("second/", 2_500));
+            var before = await store.RevisionAsync();
+            await page.DialogButton("Import anyway").ClickAsync();
+            await Expect(page.GetByText("2,500 keys imported.")).ToBeVisibleAsync();
+            Assert.Equal(before + 1, await store.RevisionAsync());
+
+            await store.CallAsync("/v3/lease/revoke", new() { ["ID"] = $"{0x53}" });
+            Assert.Null(await store.GetAsync("second/session"));
+        });
+
+        static FilePayload FileOf(string folder, int count)
+        {
+            var names = Enumerable.Range(1, count - 1).Select(i => $"n{i}").Append("session");
+            var value = new string('x', 2_000);
+            string[] lines =
+            [
+                $$"""{"format":"kv-export","version":1,"folder":"{{folder}}"}""",
+                .. names.Select(name => $$"""{"key":"{{folder}}{{name}}","value":"{{value}}"}"""),
+                $$"""{"count":{{count}}}""",
+            ];
+            var content = Encoding.UTF8.GetBytes(string.Join('\n', lines));
+            return new() { Name = $"{count}.jsonl", MimeType = "", Buffer = content };
+        }
+    }
+
+    [Fact]
+    public async Task A_restore_lists_only_the_keys_that_it_writes_and_counts_the_skipped_ones()
+    {
+        var revision = await FillWithLeasesAsync("ended/", 0x54);
+        await store.CallAsync("/v3/lease/revoke", new() { ["ID"] = $"{0x54}" });
+        await store.PutAsync("ended/1", "wrong");
+        await Chromium.VisitAsync(store.Page($"keys?folder=ended/&revision={revision}"), async page =>
+        {
+            await page.Locator(".details").ChooseAsync("Restore");
+            await Expect(page.Locator(".planned li")).ToHaveTextAsync(["changeended/1"]);
+            await page.DialogButton("Restore").ClickAsync();
+            await Expect(page.Locator(".notices"))
+                .ToContainTextAsync("Folder partly restored. 3 expiring keys are skipped.");
         });
     }
 

@@ -81,6 +81,12 @@ public sealed class Store : IAsyncLifetime
     internal async Task<string?> GetAsync(string key) =>
         await GetAsync(Encoding.UTF8.GetBytes(key)) is { } value ? Encoding.UTF8.GetString(value) : null;
 
+    internal Task DeleteAsync(string key) =>
+        CallAsync("/v3/kv/deleterange", new() { ["key"] = JsonClient.Base64(key) });
+
+    internal async Task<long> RevisionAsync() =>
+        (await Api.PostAsync("/v3/kv/range", """{"key":"AA=="}""")).Header("revision");
+
     /// <summary>Writes many keys.</summary>
     internal async Task FillAsync(int count, Func<int, string> name)
     {

@@ -55,7 +55,7 @@ public sealed class UnsavedTextTests : IAsyncLifetime
             await page.GetByRole(AriaRole.Textbox, new() { Name = "Value" }).PressAsync("Control+Enter");
             await Expect(page.GetByText("Someone else has saved revision")).ToBeVisibleAsync();
             await Expect(page.GetByRole(AriaRole.Region, new() { Name = "Changes" })).ToHaveTextAsync("- theirs+ mine");
-            await page.GetByRole(AriaRole.Button, new() { Name = "Save" }).ClickAsync();
+            await page.DialogButton("Overwrite their version").ClickAsync();
             await Expect(page.GetByRole(AriaRole.Region, new() { Name = "Value", Exact = true })).ToHaveTextAsync("mine");
         },
         expected: ["net::ERR_", "status of 401", "status of 400", "WebSocket"]);

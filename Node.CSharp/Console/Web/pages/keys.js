@@ -5,7 +5,8 @@ import { explain } from '../change.js';
 import { showBoth, showDifferences } from '../differences.js';
 import { copyButton, emptyState, fill, make, menu } from '../dom.js';
 import { copyKeys } from '../copykeys.js';
-import { exportKeys, importKeys } from '../exportkeys.js';
+import { exportKeys } from '../exportkeys.js';
+import { importKeys } from '../importkeys.js';
 import { deleteFolder, editKey } from '../keychange.js';
 import { showKey } from '../keydetails.js';
 import { makeTree } from '../keytree.js';
@@ -267,7 +268,7 @@ export async function show(element, parameters, signal) {
     }
 
     opened.catch(() => {}).then(() => since === null
-      ? showKey(details, key, trail(key), { revision, oldest, mayChange: rights.mayChange(key), onmove: open }, ended)
+      ? showKey(details, key, trail(key), { revision, mayChange: rights.mayChange(key), onmove: open }, ended)
       : showBoth(details, key, Math.min(since, revision || newest), Math.max(since, revision || newest), ended),
     ).catch(error => ended.aborted || fill(details, make('p', { class: 'fault' }, explain(error))));
   }
@@ -275,8 +276,10 @@ export async function show(element, parameters, signal) {
   /** Offers what can be done with all keys in the selected folder. */
   async function showFolder(ended) {
     const mayChange = revision === 0 && rights.mayChange(folder, after(folder));
-    const copy = options => copyKeys(folder, { ...options, isFolder: true }, signal).then(name => name !== null && open(name, true));
-    const load = () => importKeys(folder, signal).then(into => into !== null && open(into, true));
+    const end = fromText(separator);
+    const copy = options => copyKeys(folder, { ...options, isFolder: true, separator: end }, signal)
+      .then(name => name !== null && open(name, true));
+    const load = () => importKeys(folder, end, signal).then(into => into !== null && open(into, true));
     fill(details,
       make('div', { class: 'title' },
         folder === '' ? make('h2', null, 'All keys') : [trail(folder), copyButton('Copy the name of the folder', () => utf8(folder) ?? label(folder))],

@@ -3,7 +3,7 @@
 
 import { call } from '../api.js';
 import { fromParameter, fromText, interval, label, labelled, toParameter, utf8 } from '../bytes.js';
-import { explain, proposeChange } from '../change.js';
+import { ConflictError, explain, proposeChange } from '../change.js';
 import { byName } from '../cluster.js';
 import { hex, releaseLines } from '../commands.js';
 import { emptyState, fill, make, notify, setText, showSeconds, table, updateTable } from '../dom.js';
@@ -167,7 +167,8 @@ export async function show(element, parameters, signal) {
           success: [{ request_delete_range: { key } }],
         });
         if (!succeeded) {
-          throw new Error('Nothing was released, because this holder has already given up or lost the lock. Close this window to see the current holder.');
+          throw new ConflictError('Nothing was released, because this holder has already given up or lost '
+            + 'the lock. Close this window to see the current holder.');
         }
       },
       done: isElection ? 'Leadership released.' : 'Lock released.',

@@ -174,6 +174,7 @@ export async function show(element, parameters, signal) {
       },
       done: length => `Snapshot saved (${showBytes(length)}).`,
       button: 'Download',
+      isDownload: true,
     }, signal);
   }
 }

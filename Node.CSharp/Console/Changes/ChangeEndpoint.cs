@@ -1,0 +1,106 @@
+using System.Text.Json;
+using Grpc.Core;
+using Kv.Client.Core;
+using Kv.Node.Api.Auth;
+using Kv.Node.Api.Grpc;
+using Kv.Node.Api.Http;
+using Kv.Node.Api.Json;
+using Kv.Node.Engine.Replication;
+using Kv.Node.Net;
+using Kv.Node.Platform.Threads;
+using Kv.Node.Protocol;
+
+namespace Kv.Node.Console.Changes;
+
+/// <summary>Serves the console's requests to preview and to apply a change of keys.</summary>
+internal sealed class ChangeEndpoint(ReplicatedStore store, RpcCatalog rpcs, RpcGate gate)
+{
+    /// <summary>The largest change in Base64, with the names of its fields.</summary>
+    private const int BodyBytesMax = 96 << 20;
+
+    private const int SmallBodyBytesMax = 4 << 20;
+
+    /// <summary>Includes the wait for the turn, the upload and the write.</summary>
+    private static readonly TimeSpan TimeLimit = TimeSpan.FromMinutes(10);
+
+    /// <summary>A member plans one large change at a time, which bounds its memory.</summary>
+    private readonly AsyncMutex _turn = new();
+
+    /// <exception cref="EtcdException">The member is not ready.</exception>
+    /// <exception cref="JsonException">The body is malformed.</exception>
+    public async Task ServeAsync(HttpContext context, bool writes)
+    {
+        context.Response.Headers.CacheControl = "no-store";
+        BodyLimit.Set(context, BodyBytesMax);
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted);
+        limit.CancelAfter(TimeLimit);
+        try
+        {
+            await TextResponses.JsonAsync(context.Response, await AnswerAsync(context, writes, limit.Token));
+        }
+        catch (ChangeException problem)
+        {
+            var failure = problem.Failure;
+            // The page takes Unavailable for a lost response, and Aborted for a request without an effect.
+            var code = failure.Kind switch
+            {
+                FailureKind.OutcomeUnknown => StatusCode.Unavailable,
+                FailureKind.Unavailable => StatusCode.Aborted,
+                _ => (StatusCode)failure.Code,
+            };
+            await JsonErrors.WriteAsync(context.Response, code, failure.Message);
+        }
+        catch (BadHttpRequestException bad) when (bad.StatusCode == StatusCodes.Status413PayloadTooLarge)
+        {
+            var message = $"one revision takes at most {KeyChange.KeysMax} keys and "
+                + $"{KeyChange.BytesMax >> 20} MiB";
+            await JsonErrors.WriteAsync(context.Response, StatusCode.InvalidArgument, message);
+        }
+        catch (Exception problem) when (problem is OperationCanceledException or IOException)
+        {
+            // The browser has left, or the time is over. The page treats both as a lost response.
+            context.Abort();
+        }
+    }
+
+    private static async Task<ChangeOrder> ReadAsync(HttpContext context, CancellationToken stop) =>
+        await JsonSerializer.DeserializeAsync(context.Request.Body, ChangeJson.Default.ChangeOrder, stop)
+        ?? throw new JsonException("expected a change");
+
+    private async Task<string> AnswerAsync(HttpContext context, bool writes, CancellationToken stop)
+    {
+        var isSmall = context.Request.ContentLength <= SmallBodyBytesMax;
+        var order = isSmall ? await ReadAsync(context, stop) : null;
+        if (order is { Action: ChangeAction.Write })
+        {
+            return await RunAsync(context, order, writes, stop);
+        }
+
+        await _turn.TakeAsync(stop);
+        try
+        {
+            order ??= await ReadAsync(context, stop);
+            // Planning takes long, so it leaves the thread that reads the sockets.
+            return await Task.Run(() => RunAsync(context, order, writes, stop), stop);
+        }
+        finally
+        {
+            _turn.Release();
+        }
+    }
+
+    private async Task<string> RunAsync(
+        HttpContext context, ChangeOrder order, bool writes, CancellationToken stop)
+    {
+        using var link = new LocalLink(rpcs, gate, context);
+        using var run = new ChangeRun(link, order, stop);
+        if (writes)
+        {
+            return JsonSerializer.Serialize(await run.ApplyAsync(), ChangeJson.Default.ChangeOutcome);
+        }
+
+        await store.ReadAsync(await gate.HearCallerAsync(stop));
+        var preview = await run.PreviewAsync(store.State.Revision);
+        return JsonSerializer.Serialize(preview, ChangeJson.Default.ChangePreview);
+    }
+}

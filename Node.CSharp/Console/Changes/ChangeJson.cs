@@ -1,0 +1,94 @@
+using System.Text.Json.Serialization;
+
+namespace Kv.Node.Console.Changes;
+
+[JsonConverter(typeof(JsonStringEnumConverter<ChangeAction>))]
+internal enum ChangeAction
+{
+    /// <summary>Writes or deletes one key, if it has the expected revision.</summary>
+    Write,
+    Copy,
+    Rename,
+    Restore,
+    Import,
+
+    /// <summary>Deletes a folder.</summary>
+    Delete,
+}
+
+/// <summary>A change that a user wants to preview or apply.</summary>
+internal sealed class ChangeOrder
+{
+    [JsonRequired]
+    public ChangeAction Action { get; set; }
+
+    /// <summary>The key, or the prefix of the folder.</summary>
+    public byte[]? Key { get; set; }
+
+    public bool IsFolder { get; set; }
+
+    /// <summary>The new name of a copy or a rename.</summary>
+    public byte[]? Target { get; set; }
+
+    /// <summary>The past revision to copy or restore; 0 for the present.</summary>
+    public long Revision { get; set; }
+
+    /// <summary>The new value of a single key; null to delete the key.</summary>
+    public byte[]? Value { get; set; }
+
+    public long Lease { get; set; }
+
+    /// <summary>The expected revision of a single key; 0 if the key must not exist.</summary>
+    public long ModRevision { get; set; }
+
+    /// <summary>The keys to import.</summary>
+    public ImportedKey?[]? Rows { get; set; }
+
+    public bool KeepsExisting { get; set; }
+
+    /// <summary>Required to apply the change.</summary>
+    public Approval? Approval { get; set; }
+}
+
+internal sealed record ImportedKey(byte[]? Key, byte[]? Value);
+
+/// <summary>Names the preview that the user has confirmed.</summary>
+/// <param name="Id">Random bytes, which make the request safe to repeat.</param>
+/// <param name="Revision">The revision of the preview.</param>
+/// <param name="Count">The number of keys that the preview would write or delete.</param>
+internal sealed record Approval(byte[]? Id, long Revision, long Count);
+
+/// <summary>What a change would do at a revision.</summary>
+internal sealed record ChangePreview(long Revision, IReadOnlyList<PlannedKey> Keys)
+{
+    public long Added { get; init; }
+
+    public long Changed { get; init; }
+
+    public long Deleted { get; init; }
+
+    /// <summary>The number of keys that are left out because of their leases.</summary>
+    public int Skipped { get; init; }
+
+    /// <summary>The number of keys of locks and elections that are left out.</summary>
+    public int Claims { get; init; }
+
+    /// <summary>The first keys that exist and get another value.</summary>
+    public IReadOnlyList<byte[]> Overwritten { get; init; } = [];
+}
+
+/// <param name="ModRevision">0 if the key does not exist yet.</param>
+/// <param name="Value">Only a small change has its values, for the equivalent command.</param>
+internal sealed record PlannedKey(byte[] Key, long ModRevision, bool IsDeleted, string Lease, byte[]? Value);
+
+/// <param name="Conflict">Says which keys have changed; null if the change was applied.</param>
+/// <param name="IsCertain">Whether a conflict proves that no earlier request has applied the change.</param>
+internal sealed record ChangeOutcome(string? Conflict, bool IsCertain);
+
+[JsonSourceGenerationOptions(
+    PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
+    NumberHandling = JsonNumberHandling.AllowReadingFromString)]
+[JsonSerializable(typeof(ChangeOrder))]
+[JsonSerializable(typeof(ChangePreview))]
+[JsonSerializable(typeof(ChangeOutcome))]
+internal sealed partial class ChangeJson : JsonSerializerContext;

@@ -1,0 +1,153 @@
+// The dialog of a change that the node plans: it lists the resulting keys, and then applies exactly those.
+
+import { apply, approve, countOf, preview } from './apply.js';
+import { label, labelled, utf8 } from './bytes.js';
+import { ConflictError, Pending, proposeChange } from './change.js';
+import { fill, make, showCount } from './dom.js';
+
+/** Delay after the last typed character before asking for a preview. */
+const typingMs = 200;
+
+/**
+ * Like proposeChange(), with these differences. inputs() returns the values on which the order depends, and
+ * throws while they are incomplete. order() returns the order for the node. what(), lines() and done() get
+ * its preview. The list calls onpick(key, preview) for a selected key, and below is shown below the list.
+ */
+export async function proposePlan(title, change, signal) {
+  const { inputs = () => [], order, what, lines, onpick, below, warns = true } = change;
+  const list = make('div', { class: 'planned' });
+  /** The plan for the present inputs: { inputs, ended, order, preview, approval, error }. */
+  let plan = null;
+  try {
+    return await proposeChange(title, {
+      ...change,
+      results: [list, below],
+      hasComment: true,
+      what: describe,
+      warning: () => warns ? showOverwritten(plan.preview) : null,
+      lines: () => lines(plan.preview),
+      act: (closed, comment) => write(plan, comment),
+    }, signal);
+  } finally {
+    forget();
+  }
+
+  function describe() {
+    list.hidden = true;
+    const now = inputs();
+    if (plan === null || now.some((value, at) => value !== plan.inputs[at])) {
+      forget();
+      plan = { inputs: now, ended: new AbortController() };
+      load(plan);
+    }
+
+    if (plan.error) {
+      list.hidden = false;
+      throw plan.error;
+    }
+
+    if (!plan.preview) {
+      throw new Pending('Checking the keys …');
+    }
+
+    if (countOf(plan.preview) === 0) {
+      throw new Error(`There is nothing to change.${showLeftOut(plan.preview)}`);
+    }
+
+    list.hidden = false;
+    return what(plan.preview) + showLeftOut(plan.preview);
+  }
+
+  function forget() {
+    plan?.ended.abort();
+    plan = null;
+  }
+
+  async function load(loading) {
+    await new Promise(resolve => setTimeout(resolve, typingMs));
+    if (plan !== loading) {
+      return;
+    }
+
+    try {
+      loading.order = order();
+      loading.preview = await preview(loading.order, loading.ended.signal);
+      loading.approval = approve(loading.preview);
+    } catch (error) {
+      loading.error = error;
+    }
+
+    if (plan === loading) {
+      fill(list, loading.error ? retryButton() : drawKeys(loading.preview, onpick));
+      list.dispatchEvent(new Event('checked', { bubbles: true }));
+    }
+  }
+
+  function retryButton() {
+    return make('button', { type: 'button', onclick: () => {
+      forget();
+      list.dispatchEvent(new Event('checked', { bubbles: true }));
+    } }, 'Check again');
+  }
+
+  async function write(written, comment) {
+    try {
+      await apply(written.order, written.approval, comment);
+      return written.preview;
+    } catch (error) {
+      if (error instanceof ConflictError) {
+        const applies = () => plan === written;
+        throw new ConflictError(error.message, { button: 'Review again', accept: forget, applies });
+      }
+
+      throw error;
+    }
+  }
+}
+
+/** Adds the separator to the name of a folder, so that "svc/host" becomes "service/host". */
+export function asFolder(name, separator) {
+  return /[\p{L}\p{Nd}]$/u.test(utf8(name) ?? '') && !name.endsWith(separator) ? name + separator : name;
+}
+
+/** Returns the sentences about the keys that a change leaves out; empty for none. */
+export function showLeftOut({ skipped, claims = 0 }) {
+  const verb = skipped === 1 ? 'is' : 'are';
+  return (skipped > 0 ? ` ${showCount(skipped, 'expiring key')} ${verb} skipped.` : '')
+    + (claims > 0 ? ' The keys of locks and elections are left out.' : '');
+}
+
+function showOverwritten({ changed, overwritten }) {
+  if (changed === 0) {
+    return null;
+  }
+
+  const subject = changed === 1 ? 'This key already exists' : `${showCount(changed, 'key')} already exist`;
+  const names = overwritten.map(key => label(atob(key))).join(', ');
+  return `${subject} and will be overwritten: ${names}${changed > overwritten.length ? ' …' : ''}`;
+}
+
+function drawKeys(previewed, onpick) {
+  const rest = countOf(previewed) - previewed.keys.length;
+  const items = previewed.keys.map(planned => {
+    const key = atob(planned.key);
+    const content = [drawEffect(planned), make('span', { class: 'name' }, labelled(key))];
+    return make('li', null, onpick
+      ? make('button', { type: 'button', class: 'plain', onclick: () => onpick(key, previewed) }, content)
+      : make('div', null, content));
+  });
+  return [
+    make('ol', { class: 'differences', tabindex: 0, 'aria-label': 'Resulting keys' }, items),
+    rest > 0 && make('p', { class: 'muted' }, `and ${rest.toLocaleString('en')} more`),
+  ];
+}
+
+function drawEffect({ isDeleted, modRevision }) {
+  if (isDeleted) {
+    return make('span', { class: 'badge bad' }, 'delete');
+  }
+
+  return modRevision === 0
+    ? make('span', { class: 'badge good' }, 'add')
+    : make('span', { class: 'badge' }, 'change');
+}

@@ -1,0 +1,105 @@
+using System.Net;
+using System.Text.Json;
+using System.Text.RegularExpressions;
+using Harness;
+using Microsoft.Playwright;
+using Xunit;
+using static Microsoft.Playwright.Assertions;
+
+namespace Browser;
+
+/// <summary>Tests the console with several people, limited permissions and several members.</summary>
+public sealed class TeamTests(Team team) : IClassFixture<Team>
+{
+    [Fact]
+    public async Task A_double_click_on_Save_does_not_overwrite_the_edit_of_another_person()
+    {
+        await team.PutAsync("app/shared", "old");
+        await team.WhenAppliedAsync();
+        await team.VisitAsync("anna", 1, "keys?key=app/shared", async page =>
+        {
+            await EditAsync(page, "anna's");
+            await team.VisitAsync("root", 2, "keys?key=app/shared", async other =>
+            {
+                await EditAsync(other, "root's");
+                await other.DialogButton("Save").ClickAsync();
+                await Expect(other.GetByText("Key saved.")).ToBeVisibleAsync();
+            });
+
+            await page.DialogButton("Save").DblClickAsync();
+            await Expect(page.GetByText("Someone else has saved revision")).ToBeVisibleAsync();
+            await Expect(page.DialogButton("Save")).ToBeDisabledAsync();
+            Assert.Equal("root's", JsonClient.Text((await team.GetAsync("app/shared"))!["value"]));
+
+            await page.DialogButton("Overwrite their version").ClickAsync();
+            await Expect(page.GetByText("Key saved.")).ToBeVisibleAsync();
+            Assert.Equal("anna's", JsonClient.Text((await team.GetAsync("app/shared"))!["value"]));
+        });
+    }
+
+    [Fact]
+    public async Task The_history_shows_the_time_author_and_comment_of_each_revision()
+    {
+        await team.PutAsync("app/from/a", "1");
+        await team.PutAsync("app/to/a", "0");
+        await team.VisitAsync("anna", 1, "keys?folder=app/from/", async page =>
+        {
+            await page.Locator(".details").ChooseAsync("Copy to");
+            await page.GetByLabel("Copy to").FillAsync("app/to/");
+            await page.GetByLabel("Comment").FillAsync("Größe <b>100 %</b>");
+            await Expect(page.GetByRole(AriaRole.Dialog)).ToContainTextAsync("-Comment 'Größe <b>100 %</b>'");
+            await page.DialogButton("Copy anyway").ClickAsync();
+            await Expect(page.GetByText("Copied.")).ToBeVisibleAsync();
+
+            await page.EvaluateAsync("location.hash = '#/keys?key=app/to/a'");
+            await page.GetByText("History", new() { Exact = true }).ClickAsync();
+            await Expect(page.Locator(".versions .record")).ToHaveTextAsync(
+                [new Regex(@"\d:\d\d.* anna: Größe <b>100 %</b>$"), new Regex(@"\d:\d\d.* root$")]);
+        });
+    }
+
+    [Fact]
+    public async Task An_export_has_each_key_once_although_two_roles_allow_it()
+    {
+        await team.PutAsync("app/export/a", "1");
+        await team.VisitAsync("anna", 0, "keys?folder=app/export/", async page =>
+        {
+            await page.GetByRole(AriaRole.Button, new() { Name = "Export", Exact = true }).ClickAsync();
+            await page.DialogButton("Export").ClickAsync();
+            await Expect(page.GetByText("1 key exported.")).ToBeVisibleAsync();
+        });
+    }
+
+    [Theory]
+    [InlineData("Copy", "private/", "app/stolen/")]
+    [InlineData("Copy", "app/own/", "private/")]
+    [InlineData("Delete", "private/", "")]
+    public async Task The_node_plans_and_applies_a_change_with_the_permissions_of_its_caller(
+        string action, string from, string to)
+    {
+        await team.PutAsync("private/a", "secret");
+        await team.PutAsync("app/own/a", "1");
+        var revision = (string?)(await team.GetAsync("app/own/a"))!["mod_revision"];
+        var order = JsonSerializer.Serialize(new
+        {
+            action,
+            key = JsonClient.Base64(from),
+            target = JsonClient.Base64(to),
+            isFolder = true,
+            approval = new { id = new byte[16], revision, count = 1 },
+        });
+        using var api = await team.LogInAsync("anna");
+
+        Assert.Equal(HttpStatusCode.Forbidden, (await api.PostAsync("/console/api/preview", order)).Status);
+        Assert.Equal(HttpStatusCode.Forbidden, (await api.PostAsync("/console/api/apply", order)).Status);
+        api.UseToken(null);
+        Assert.Contains("user name is empty", $"{(await api.PostAsync("/console/api/apply", order)).Body}");
+        Assert.Equal("secret", JsonClient.Text((await team.GetAsync("private/a"))!["value"]));
+    }
+
+    private static async Task EditAsync(IPage page, string text)
+    {
+        await page.GetByRole(AriaRole.Button, new() { Name = "Edit" }).ClickAsync();
+        await page.GetByRole(AriaRole.Textbox, new() { Name = "Value" }).FillAsync(text);
+    }
+}
