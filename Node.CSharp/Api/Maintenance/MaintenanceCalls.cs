@@ -5,6 +5,7 @@ using Kv.Core.Auth;
 using Kv.Core.Mvcc;
 using Kv.Node.Api.Grpc;
 using Kv.Node.Engine;
+using Kv.Node.Engine.Clocks;
 using Kv.Node.Engine.EtcdInterop;
 using Kv.Node.Engine.Integrity;
 using Kv.Node.Engine.Membership;
@@ -21,7 +22,7 @@ namespace Kv.Node.Api.Maintenance;
 internal sealed class MaintenanceCalls(
     ReplicatedStore store, RaftLoop loop, Leadership leadership, LeadershipTransfer transfer, StoreQuota quota, KeySpaceHashes hashes,
     EtcdComparison comparison, ValueCleaner cleaner, HealthMonitor health, ResponseHeaders headers,
-    NodeContext node)
+    NodeContext node, ClusterClock clock)
 {
     private const int AlarmsMax = 1_000;
 
@@ -51,6 +52,12 @@ internal sealed class MaintenanceCalls(
             LeaderPriority = node.Options.LeaderPriority,
             EqualToEtcdAt = state.Etcd is null ? 0 : comparison.EqualAt,
         };
+        if (request.Clock)
+        {
+            var confirmed = clock.GetConfirmedTime().ToUnixTimeMilliseconds();
+            response.Time = confirmed > 0 ? confirmed : -1;
+        }
+
         response.Warnings.Add(node.Warnings.Current);
         response.ReplacedClusters.Add(node.ReplacedClusters);
         foreach (var (member, kind) in state.Alarms)
