@@ -138,6 +138,8 @@ public interface IKvClient
     /// holds the lock, its time starts again.</summary>
     /// <param name="owner">A name of up to 200 characters, such as that of a pipeline run or a machine. Any
     /// client can resume or release the lock with this name. Case is ignored.</param>
+    /// <param name="timeToLive">With <see cref="Timeout.InfiniteTimeSpan"/>, the lock lasts until it is
+    /// released.</param>
     /// <exception cref="KvLockTimeoutException">The time ran out behind other holders.</exception>
     /// <exception cref="KvLockLostException">Another client released the owner's waiting claim.</exception>
     Task<KvOwnedLock> LockForOwnerAsync(

@@ -252,7 +252,7 @@ public sealed class KvClient : IKvClient, IAsyncDisposable, IDisposable
         options ??= new();
         var note = (options.Holder ?? new()).ToNote(options.MaxHolders);
         return KvOwnedLock.OfAsync(Owned(name, owner).AcquireAsync(
-            note, Life(timeToLive), options.Timeout, wait => WaitAsync(wait, cancellationToken),
+            note, OwnedLife(timeToLive), options.Timeout, wait => WaitAsync(wait, cancellationToken),
             cancellationToken));
     }
 
@@ -260,8 +260,8 @@ public sealed class KvClient : IKvClient, IAsyncDisposable, IDisposable
     public Task<KvOwnedLock> ResumeLockAsync(
         string name, string owner, TimeSpan timeToLive, KvLockOptions? options = null,
         CancellationToken cancellationToken = default) => KvOwnedLock.OfAsync(
-        Owned(name, owner)
-            .ResumeAsync(Life(timeToLive), options?.MaxHolders, options?.Holder?.Reason, cancellationToken));
+        Owned(name, owner).ResumeAsync(
+            OwnedLife(timeToLive), options?.MaxHolders, options?.Holder?.Reason, cancellationToken));
 
     /// <inheritdoc/>
     public Task<bool> UnlockAsync(string name, string owner, CancellationToken cancellationToken = default) =>
@@ -303,6 +303,35 @@ public sealed class KvClient : IKvClient, IAsyncDisposable, IDisposable
     public IAsyncEnumerable<KvEntry?> WatchLeaderAsync(string name, CancellationToken cancellationToken = default) =>
         FollowLeaderAsync(Queue(name), cancellationToken);
 
+    /// <summary>Runs the latest due occurrence of a scheduled task, unless another call has run it or is
+    /// running the task. Call it regularly on all machines. The cluster's clock decides what is
+    /// due.</summary>
+    /// <param name="work">Gets the run, and a token that is canceled when the task's lock is lost or the
+    /// caller cancels. Its exception is recorded as the run's error, and then thrown.</param>
+    /// <exception cref="ArgumentException">The name, the schedule or the time zone is invalid.</exception>
+    /// <exception cref="KvLockLostException">The run was interrupted, or its result could not be
+    /// recorded.</exception>
+    public async Task<KvTaskResult> RunTaskAsync(
+        string name, KvTaskOptions options, Func<KvTaskRun, CancellationToken, Task> work,
+        CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(options);
+        ArgumentNullException.ThrowIfNull(work);
+        var start = await TaskStart.TryAsync(Core, options.ToCall(name), _lockSeconds, cancellationToken)
+            .ConfigureAwait(false);
+        if (start.Turn is { Claim: var claim } turn)
+        {
+            // Unlike the core's token, that of a lease is also canceled while the thread pool is blocked.
+            var lost = KvLease.Of(claim.Keeper!, Core.Options.Timeout).Lost;
+            using var stop = CancellationTokenSource.CreateLinkedTokenSource(lost, cancellationToken);
+            var isHeld = KvCondition.CreatedAt(claim.Row.Key, claim.Row.CreateRevision);
+            var run = new KvTaskRun(name, turn.Run.Occurrence, turn.Run.Attempt, isHeld);
+            await turn.RunAsync(_ => work(run, stop.Token), cancellationToken).ConfigureAwait(false);
+        }
+
+        return new(start);
+    }
+
     /// <summary>Closes the connections. Remaining leases and locks are lost but not released, since their holders may still run: they
     /// expire.</summary>
     public void Dispose() => _connection.Dispose();
@@ -317,6 +346,9 @@ public sealed class KvClient : IKvClient, IAsyncDisposable, IDisposable
     /// <summary>Opens a view of exactly one key, which needs no permission for others.</summary>
     internal Task<KvView> OpenKeyViewAsync(string key) =>
         KvView.OpenAsync(Core, new() { Key = Ranges.Key(key) }, CancellationToken.None);
+
+    private static long OwnedLife(TimeSpan timeToLive) =>
+        timeToLive == Timeout.InfiniteTimeSpan ? OwnerLock.NoExpirySeconds : Life(timeToLive);
 
     private static long Life(TimeSpan timeToLive)
     {

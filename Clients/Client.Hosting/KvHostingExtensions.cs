@@ -86,6 +86,23 @@ public static class KvHostingExtensions
             provider.GetRequiredService<ILoggerFactory>().CreateLogger(KvClient.ActivitySourceName)));
     }
 
+    /// <summary>Runs a task on one instance of the application at each scheduled time, in a new scope.
+    /// Scripts and kvctl can share the task.</summary>
+    /// <param name="connectionName">The client to use; by default, the first one.</param>
+    /// <exception cref="ArgumentException">The name, the schedule or the time zone is invalid.</exception>
+    public static IServiceCollection AddKvScheduledTask<
+        [DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] TTask>(
+        this IServiceCollection services, string name, KvTaskOptions options, string? connectionName = null)
+        where TTask : class, IKvScheduledTask
+    {
+        ArgumentNullException.ThrowIfNull(options);
+        _ = options.ToCall(name);
+        services.TryAddScoped<TTask>();
+        return services.AddSingleton<IHostedService>(provider => new ScheduledRunner<TTask>(
+            provider.GetRequiredKeyedService<KvClient>(connectionName), name, options, provider,
+            provider.GetRequiredService<ILoggerFactory>().CreateLogger(KvClient.ActivitySourceName)));
+    }
+
     private static IHostApplicationBuilder AddSettings(
         IHostApplicationBuilder builder, string connectionName, SettingsLayout layout, bool optional, TimeSpan? startupTimeout,
         Action<KvClientOptions>? configure)

@@ -30,4 +30,18 @@ internal static partial class Log
 
     [LoggerMessage(109, LogLevel.Warning, "Starting without the settings under {Prefix} after {Seconds} s")]
     public static partial void StartingWithoutSettings(this ILogger logger, string prefix, double seconds);
+
+    [LoggerMessage(
+        110, LogLevel.Information, "Running the task {Task} for {Occurrence:u}, attempt {Attempt}")]
+    public static partial void TaskStarted(
+        this ILogger logger, string task, DateTimeOffset occurrence, int attempt);
+
+    [LoggerMessage(111, LogLevel.Information, "The task {Task} succeeded for {Occurrence:u}")]
+    public static partial void TaskSucceeded(this ILogger logger, string task, DateTimeOffset occurrence);
+
+    [LoggerMessage(112, LogLevel.Error, "The task {Task} failed or was interrupted")]
+    public static partial void TaskFailed(this ILogger logger, Exception problem, string task);
+
+    [LoggerMessage(113, LogLevel.Warning, "Cannot check whether the task {Task} is due; retrying: {Reason}")]
+    public static partial void TaskCallFailed(this ILogger logger, string task, string reason);
 }

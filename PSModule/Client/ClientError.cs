@@ -47,6 +47,10 @@ internal static class ClientError
                 new KvValueException(KvErrorId.LeaseLost, ErrorCategory.ResourceUnavailable, message),
             FailureKind.LimitConflict =>
                 new KvValueException(KvErrorId.ParameterConflict, ErrorCategory.InvalidArgument, message),
+            FailureKind.TaskRefused when failure.Code == RpcCode.NotFound =>
+                new KvNotFoundException(KvErrorId.TaskNotFound, message),
+            FailureKind.TaskRefused =>
+                new KvValueException(KvErrorId.TaskRefused, ErrorCategory.InvalidOperation, message),
             FailureKind.Closed => new KvConnectionException(
                 KvErrorId.NotConnected, ErrorCategory.ConnectionError, Sentence(message))
             {

@@ -174,4 +174,14 @@ public static class KvErrorId
 
     /// <summary>This version of PowerShell lacks an internal member that the command needs.</summary>
     public const string PowerShellUnsupported = "KvPowerShellUnsupported";
+
+    /// <summary>The script of a scheduled task has ended with a nonzero exit code.</summary>
+    public const string TaskFailed = "KvTaskFailed";
+
+    /// <summary>The scheduled task does not exist.</summary>
+    public const string TaskNotFound = "KvTaskNotFound";
+
+    /// <summary>The task is running, its record does not allow the command, or the cluster does not report
+    /// its time.</summary>
+    public const string TaskRefused = "KvTaskRefused";
 }

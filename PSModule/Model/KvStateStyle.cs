@@ -33,6 +33,11 @@ public static class KvStateStyle
         [nameof(KvDifferenceType.Added)] = Green,
         [nameof(KvDifferenceType.Changed)] = Yellow,
         [nameof(KvDifferenceType.Removed)] = Red,
+        [nameof(KvTaskState.Succeeded)] = Green,
+        [nameof(KvTaskState.Overdue)] = Yellow,
+        [nameof(KvTaskState.Missed)] = Red,
+        [nameof(KvTaskState.Failed)] = Red,
+        [nameof(KvTaskState.Interrupted)] = Red,
         ["NOSPACE"] = Red,
         ["CORRUPT"] = Red,
     };

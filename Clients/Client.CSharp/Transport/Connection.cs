@@ -111,7 +111,8 @@ internal sealed class Connection : IDisposable
             FailureKind.LockLost => new KvLockLostException(KeyText.Printable(message)),
             FailureKind.Conflict or FailureKind.KeyExists =>
                 new KvConflictException(KeyText.Printable(message)),
-            FailureKind.LimitConflict or FailureKind.KeyNotFound => new(KeyText.Printable(message), code),
+            FailureKind.LimitConflict or FailureKind.KeyNotFound or FailureKind.TaskRefused =>
+                new(KeyText.Printable(message), code),
             FailureKind.WrongCluster => new(
                 $"the profile is for cluster {Core.Cluster.ProfileId:x}, but {message}. A profile follows "
                 + "a cluster that was restored or repaired in place, but not a copy or a new installation. "

@@ -198,6 +198,9 @@ internal sealed class MemberChannel : IMemberLink
             LeaseRevokeRequest revoke => Send(
                 Rpc.LeaseRevoke, new() { ID = revoke.Id }, done => new() { Header = done.Header.ToCore() }),
             StatusRequest => Send(Rpc.Status, new(), Wire.ToCore),
+            ClockRequest => Send(
+                Rpc.Status, new() { Clock = true },
+                status => new ClockResponse { Header = status.Header.ToCore(), Time = status.Time }),
             AuthStatusRequest =>
                 Send(Rpc.AuthStatus, new(), status => new() { Header = status.Header.ToCore() }),
             // This client does not follow the members.

@@ -41,6 +41,9 @@ internal enum FailureKind
     /// <summary>The member is etcd or an older release.</summary>
     Unsupported,
 
+    /// <summary>The state of a task, or the lack of the cluster's time, does not allow the call.</summary>
+    TaskRefused,
+
     /// <summary>The client was disposed.</summary>
     Closed,
 }

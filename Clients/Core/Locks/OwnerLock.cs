@@ -6,6 +6,10 @@ namespace Kv.Client.Core;
 /// lease. Each extension moves the key to a new lease, so the key keeps its place in the queue.</summary>
 internal sealed class OwnerLock(LockQueue queue, string owner)
 {
+    /// <summary>The time to live of a lock that lasts until it is released: 100 years, because a claim needs
+    /// a lease.</summary>
+    public const long NoExpirySeconds = 100L * 365 * 24 * 3600;
+
     /// <summary>Each failed attempt means that another process of the owner has succeeded.</summary>
     private const int ExtensionsMax = 100;
 

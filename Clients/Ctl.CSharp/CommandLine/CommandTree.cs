@@ -20,6 +20,10 @@ internal static class CommandTree
             new LeaseListCommand(), new LeaseKeepAliveCommand())),
         ("lock", () => new LockCommand()),
         ("elect", () => new ElectCommand()),
+        ("task", () => new CommandGroup(
+            "task", "Runs scheduled tasks once across machines.", new TaskRunCommand(), new TaskListCommand(),
+            new TaskHistoryCommand(), new TaskRestartCommand(), new TaskRemoveCommand())),
+        ("exec", () => new ExecCommand()),
         ("member", () => new CommandGroup(
             "member", "Manages the members of the cluster.", new MemberListCommand(), new MemberAddCommand(),
             new MemberRemoveCommand(), new MemberUpdateCommand(), new MemberPromoteCommand())),

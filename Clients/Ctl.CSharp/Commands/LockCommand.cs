@@ -21,6 +21,9 @@ internal sealed class LockCommand : CtlCommand
     private readonly Flag<string> _owner =
         Flag.Text("owner", "Keep the lock under this name for --ttl seconds, and exit.");
 
+    private readonly Flag<bool> _noExpiry =
+        Flag.Switch("no-expiry", "Keep the lock of --owner until it is released, instead of for --ttl.");
+
     private readonly Flag<bool> _resume =
         Flag.Switch("resume", "Extend the lock of --owner, and fail if the owner no longer holds it.");
 
@@ -29,7 +32,7 @@ internal sealed class LockCommand : CtlCommand
 
     public LockCommand()
         : base("lock", "Acquires a lock.", "<lockname> [-- program arguments...]") =>
-        Add(_life, _reason, _limit, _list, _owner, _resume, _release);
+        Add(_life, _reason, _limit, _list, _owner, _noExpiry, _resume, _release);
 
     public override string Details => """
         Without a program, the lock is held until Ctrl+C. With a program, it is held while the program
@@ -79,6 +82,19 @@ internal sealed class LockCommand : CtlCommand
         }
     }
 
+    /// <summary>Runs a program that must end before a claim expires, and returns its exit code.</summary>
+    /// <param name="end">Ends the program and its descendants.</param>
+    public static Task<int> RunGuardedAsync(
+        string[] program, IReadOnlyDictionary<string, string> variables, Claim claim, CancellationToken end)
+    {
+        var life = claim.Keeper!.TimeToLive;
+        // Half of the time between the loss and the end of the lease remains for SIGKILL.
+        var grace = Durations.Min((life - LeaseState.SafeLife(life)) / 2, GraceMax);
+        return OperatingSystem.IsLinux()
+            ? LockGuard.RunAsync(program, variables, grace, end)
+            : Subprocess.RunAsync(program, variables, hasInput: true, end);
+    }
+
     public static RangeResponse ResponseOf(Claim claim) =>
         new() { Header = claim.Header.ToWire(), Kvs = { claim.Row.ToWire() }, Count = 1 };
 
@@ -107,8 +123,11 @@ internal sealed class LockCommand : CtlCommand
         Invocation.Require(
             run.Words.Length == 1 || !(lists || hasOwner), "--list and --owner take no program to execute");
         Invocation.Require(
-            !hasOwner || releases || (_life.IsGiven(run.Parsed) && run.Get(_life) > 0),
-            "--owner needs --ttl, the number of seconds for which the lock lasts");
+            !run.Get(_noExpiry) || (hasOwner && !_life.IsGiven(run.Parsed)),
+            "--no-expiry needs --owner, and cannot be used with --ttl");
+        Invocation.Require(
+            !hasOwner || releases || run.Get(_noExpiry) || (_life.IsGiven(run.Parsed) && run.Get(_life) > 0),
+            "--owner needs --ttl, the number of seconds for which the lock lasts, or --no-expiry");
         Invocation.Require(
             !(lists || hasOwner) || run.Format is not (OutputFormat.Fields or OutputFormat.Protobuf),
             "--list and --owner support only the output formats simple, table and json");
@@ -124,7 +143,8 @@ internal sealed class LockCommand : CtlCommand
         using var connection = await run.ConnectAsync();
         using var stop = new StopSignal();
         var owned = new OwnerLock(new(connection.Core, name), run.Get(_owner));
-        var (note, seconds) = (options.Holder!.ToNote(options.MaxHolders), run.Get(_life));
+        var note = options.Holder!.ToNote(options.MaxHolders);
+        var seconds = run.Get(_noExpiry) ? OwnerLock.NoExpirySeconds : run.Get(_life);
         try
         {
             if (!run.Get(_release))
@@ -185,18 +205,13 @@ internal sealed class LockCommand : CtlCommand
 
     private static async Task RunProgramAsync(string[] program, Claim claim)
     {
-        var life = claim.Keeper!.TimeToLive;
         using var end = new CancellationTokenSource();
         var variables = new Dictionary<string, string>
         {
             ["ETCD_LOCK_KEY"] = claim.Row.Key.ToWire().ToStringUtf8(),
             ["ETCD_LOCK_REV"] = $"{claim.Header.Revision}",
         };
-        // Half of the time between the loss and the end of the lease remains for SIGKILL.
-        var grace = Durations.Min((life - LeaseState.SafeLife(life)) / 2, GraceMax);
-        var running = OperatingSystem.IsLinux()
-            ? LockGuard.RunAsync(program, variables, grace, end.Token)
-            : Subprocess.RunAsync(program, variables, hasInput: true, end.Token);
+        var running = RunGuardedAsync(program, variables, claim, end.Token);
         var lost = claim.WhenLostAsync(end.Token);
         var isLost = await Task.WhenAny(running, lost) == lost;
         await end.CancelAsync();

@@ -31,7 +31,7 @@ internal static class ProgramPath
         return Path.HasExtension(name) ? names.Prepend(name) : names;
     }
 
-    private static bool IsProgram(string path)
+    public static bool IsProgram(string path)
     {
         try
         {

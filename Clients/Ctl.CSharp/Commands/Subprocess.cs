@@ -25,18 +25,8 @@ internal static class Subprocess
     public static Process Start(
         string[] program, IReadOnlyDictionary<string, string> variables, bool hasInput)
     {
-        var start = ProgramStart.Of(Find(program[0]), program[1..]);
+        var start = Prepare(program, variables);
         start.RedirectStandardInput = !hasInput;
-        if (Terminal.Kind is { } terminal)
-        {
-            start.Environment["TERM"] = terminal;
-        }
-
-        foreach (var (name, value) in variables)
-        {
-            start.Environment[name] = value;
-        }
-
         try
         {
             var process = Process.Start(start)!;
@@ -52,6 +42,29 @@ internal static class Subprocess
             throw new CtlException(ExitCode.Error, $"cannot run {program[0]}: {problem.Message}", problem);
         }
     }
+
+    /// <exception cref="CtlException">The program is not in the PATH.</exception>
+    public static ProcessStartInfo Prepare(string[] program, IReadOnlyDictionary<string, string> variables)
+    {
+        var start = ProgramStart.Of(Find(program[0]), program[1..]);
+        if (Terminal.Kind is { } terminal)
+        {
+            start.Environment["TERM"] = terminal;
+        }
+
+        foreach (var (name, value) in variables)
+        {
+            start.Environment[name] = value;
+        }
+
+        return start;
+    }
+
+    /// <summary>Like <see cref="Find"/>, but also checks a program that is given with its folder.</summary>
+    /// <exception cref="CtlException">The program does not exist, or is not executable.</exception>
+    public static string Require(string name) => Find(name) is var path && ProgramPath.IsProgram(path)
+        ? path
+        : throw new CtlException(ExitCode.Error, $"cannot run {name}: not an executable file");
 
     /// <exception cref="CtlException">The program is not in the PATH.</exception>
     public static string Find(string name) => ProgramPath.Find(name) ?? throw new CtlException(

@@ -19,6 +19,6 @@ public sealed class NameTransformationAttribute : ArgumentTransformationAttribut
     /// <summary>True for output of this module whose text is no name, id, path or URL.</summary>
     private static bool IsDescribed(object item) =>
         item is not (string or Array or Enum or KvRow or KvFolder or KvLeader or KvLease or KvUser or KvRole or KvMember or KvNode or KvService or KvCertificate
-            or KvCluster or KvDiscoveryMember or KvDiscoveryToken)
+            or KvCluster or KvDiscoveryMember or KvDiscoveryToken or KvTask)
         && item.GetType().Assembly == typeof(KvRow).Assembly;
 }

@@ -25,6 +25,10 @@ public sealed class LockKvResourceCommand : LockCommandBase
     [Parameter]
     public string? Owner { get; set; }
 
+    /// <summary>Keeps the lock of -Owner until it is released, instead of for -TimeToLive.</summary>
+    [Parameter]
+    public SwitchParameter NoExpiry { get; set; }
+
     /// <summary>Fails with KvLeaseLost if -Owner no longer holds the lock, instead of acquiring it
     /// again.</summary>
     [Parameter]
@@ -41,7 +45,7 @@ public sealed class LockKvResourceCommand : LockCommandBase
 
         Require(Name, () =>
         {
-            var held = Owner is null && !Resume ? Take(LeaseId) : TakeForOwner();
+            var held = Owner is null && !Resume && !NoExpiry ? Take(LeaseId) : TakeForOwner();
             ClaimOwner.Monitor(held.Claim);
             WriteObject(held);
         });
@@ -59,16 +63,18 @@ public sealed class LockKvResourceCommand : LockCommandBase
 
     private KvLock TakeForOwner()
     {
-        if (Owner is null || LeaseId != 0 || !MyInvocation.BoundParameters.ContainsKey(nameof(TimeToLive)))
+        var expires = MyInvocation.BoundParameters.ContainsKey(nameof(TimeToLive));
+        if (Owner is null || LeaseId != 0 || expires == NoExpiry.IsPresent)
         {
             throw new KvValueException(
                 KvErrorId.ParameterConflict,
                 ErrorCategory.InvalidArgument,
-                "A lock that outlives its process needs -Owner and -TimeToLive, and takes no -LeaseId.");
+                "A lock that outlives its process needs -Owner and either -TimeToLive or -NoExpiry, "
+                + "and takes no -LeaseId.");
         }
 
-        var (owned, seconds) =
-            (new OwnerLock(Used.Client.Queue(Name), Owner), Durations.WholeSeconds(TimeToLive));
+        var owned = new OwnerLock(Used.Client.Queue(Name), Owner);
+        var seconds = expires ? Durations.WholeSeconds(TimeToLive) : OwnerLock.NoExpirySeconds;
         int? limit = MyInvocation.BoundParameters.ContainsKey(nameof(MaxHolders)) ? MaxHolders : null;
         return new(Name, Resume
             ? Send((_, call) => owned.ResumeAsync(seconds, limit, Reason, call))

@@ -1,0 +1,16 @@
+namespace Kv.Client.Core.Messages;
+
+/// <summary>A request for a member's status that also asks for the cluster's time.</summary>
+internal sealed class ClockRequest : IRequest<ClockResponse>
+{
+    public string Operation => "Status";
+
+    public bool Clock { get; set; } = true;
+}
+
+internal sealed class ClockResponse : Response
+{
+    /// <summary>Milliseconds since 1970 that have passed for a majority of the voters. Negative if the member
+    /// knows too few clocks; 0 from etcd, and from Kv before 0.7.0.</summary>
+    public long Time { get; set; }
+}

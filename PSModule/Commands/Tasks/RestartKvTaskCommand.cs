@@ -1,0 +1,34 @@
+using System.Management.Automation;
+
+namespace Kv.PowerShell.Commands;
+
+/// <summary>Makes the next call of a scheduled task run an occurrence again.</summary>
+[Cmdlet(VerbsLifecycle.Restart, "KvTask", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High)]
+[OutputType(typeof(void))]
+public sealed class RestartKvTaskCommand : TaskCommandBase
+{
+    /// <summary>The name of the task. No wildcards.</summary>
+    [Parameter(Mandatory = true, Position = 0, ValueFromPipelineByPropertyName = true)]
+    [ValidateNotNullOrEmpty]
+    [ArgumentCompleter(typeof(KvTaskCompleter))]
+    public string Name { get; set; } = "";
+
+    /// <summary>A scheduled time from Get-KvTaskRun. By default, the latest one that has run.</summary>
+    [Parameter(Position = 1, ValueFromPipelineByPropertyName = true)]
+    [ValidateNotNull]
+    [TimeTransformation]
+    public DateTime? Occurrence { get; set; }
+
+    private protected override bool FollowsInput => true;
+
+    /// <inheritdoc/>
+    protected override void ProcessRecord() => Try(Name, () =>
+    {
+        var (store, time) = (StoreOf(Name), Occurrence?.ToUniversalTime());
+        var subject = time is { } given ? $"the occurrence {TaskTimes.Show(given)}" : "the latest occurrence";
+        if (ShouldProcess($"task '{Name}'", $"Run {subject} again"))
+        {
+            Send((_, call) => store.RequestAsync(time, call));
+        }
+    });
+}
