@@ -56,11 +56,22 @@ internal sealed class KeyQuestions(
         "api/search" => ServeAsync(context, KeyQuestionsJson.Default.SearchQuestion, SearchAsync, KeyQuestionsJson.Default.FolderAnswer),
         "api/changes" => ServeAsync(context, KeyQuestionsJson.Default.ChangesQuestion, Changes, KeyQuestionsJson.Default.ChangesAnswer),
         "api/queues" => ServeAsync(context, KeyQuestionsJson.Default.QueuesQuestion, QueuesAsync, KeyQuestionsJson.Default.QueuesAnswer),
+        "api/tasks" => ServeAsync(
+            context, KeyQuestionsJson.Default.TasksQuestion, TasksAsync,
+            KeyQuestionsJson.Default.TasksAnswer),
         "api/leases" => ServeAsync(
             context, KeyQuestionsJson.Default.SearchQuestion, Leases, KeyQuestionsJson.Default.LeasesAnswer),
         "api/times" => ServeTimesAsync(context),
         _ => null,
     };
+
+    private async ValueTask<TasksAnswer> TasksAsync(TasksQuestion question, Caller caller, CallToken token)
+    {
+        using var memory = await loader.BeginStreamAsync(ResponseLoader.ScanBytes, recipient: null, token);
+        var overview = new TaskOverview(store, caller, clock.GetUtcNow().UtcDateTime);
+        // Parsing many records takes too long for a thread that serves connections.
+        return await Task.Run(() => overview.FindAsync(question, token).AsTask(), token);
+    }
 
     private FolderAnswer Folder(FolderQuestion question, Caller caller)
     {

@@ -149,6 +149,8 @@ internal sealed record LeasesAnswer(IReadOnlyList<string> Leases, bool IsWhole);
 [JsonSerializable(typeof(ChangesAnswer))]
 [JsonSerializable(typeof(QueuesQuestion))]
 [JsonSerializable(typeof(QueuesAnswer))]
+[JsonSerializable(typeof(TasksQuestion))]
+[JsonSerializable(typeof(TasksAnswer))]
 [JsonSerializable(typeof(LeasesAnswer))]
 [JsonSerializable(typeof(long?[]))]
 internal sealed partial class KeyQuestionsJson : JsonSerializerContext;

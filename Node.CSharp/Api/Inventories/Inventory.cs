@@ -26,6 +26,8 @@ internal sealed record Inventory
 
     public InventoryClaim[]? Locks { get; init; }
 
+    public InventoryTask[]? Tasks { get; init; }
+
     /// <summary>Includes the removed members. A snapshot has no cluster id, so these identify its
     /// cluster.</summary>
     public string[] MemberIds { get; init; } = [];
@@ -53,10 +55,14 @@ internal sealed record Inventory
             }
         }
 
-        return Of(state, state.Members, state.RemovedMembers) with { Locks = claims.List(state.FindLease) };
+        return Of(state, state.Members, state.RemovedMembers) with
+        {
+            Locks = claims.List(state.FindLease),
+            Tasks = await TaskRecords.ListAsync(state, values, token),
+        };
     }
 
-    /// <summary>Returns everything except the locks.</summary>
+    /// <summary>Returns everything except the locks and tasks.</summary>
     public static Inventory Of(StoreState state, IReadOnlyList<Member> members, IEnumerable<ulong> removed)
     {
         var fits = state.Auth.Bytes <= AuthBytesMax;

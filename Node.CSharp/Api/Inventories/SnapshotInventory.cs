@@ -15,6 +15,7 @@ internal sealed class SnapshotInventory
 {
     private readonly StateImport _state = new();
     private readonly LockClaims _claims = new();
+    private readonly TaskRecords _tasks = new();
     private readonly List<Member> _members = [];
     private readonly List<ulong> _removed = [];
     private ulong _index = 1;
@@ -46,6 +47,7 @@ internal sealed class SnapshotInventory
         {
             Index = found._index,
             Locks = found._claims.List(state.FindLease),
+            Tasks = found._tasks.List(),
         };
     }
 
@@ -69,6 +71,10 @@ internal sealed class SnapshotInventory
                 // The row of a deletion has no lease, so it ends the claim.
                 var row = RowReader.Read(key, value);
                 _claims.Put(row, row.TryGetValue(out var bytes) ? bytes.Span : default);
+                break;
+            case EtcdBuckets.Key when TaskRecords.IsRecord(RowReader.UserKey(value)):
+                var record = RowReader.Read(key, value);
+                _tasks.Put(record.Key.Span, record.TryGetValue(out var text) ? text.Span : default);
                 break;
             case EtcdBuckets.Lease:
                 _state.AddLease(LeasePairs.Read(value));

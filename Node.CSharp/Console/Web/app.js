@@ -16,6 +16,7 @@ const pages = {
   watch: 'Watch',
   leases: 'Leases',
   locks: 'Locks',
+  tasks: 'Tasks',
   members: 'Members',
   users: 'Users',
 };

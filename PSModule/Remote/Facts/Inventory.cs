@@ -20,6 +20,9 @@ internal sealed record Inventory
 
     public InventoryClaim[]? Locks { get; init; }
 
+    /// <summary>Also null from kvnode before 0.7.0.</summary>
+    public InventoryTask[]? Tasks { get; init; }
+
     /// <summary>Includes the removed members.</summary>
     public string[] MemberIds { get; init; } = [];
 
@@ -43,3 +46,7 @@ internal sealed record InventoryRole(string Name, Permission[] Permissions);
 
 /// <summary>A client that holds a lock or waits for it. The time to live is in seconds.</summary>
 internal sealed record InventoryClaim(string Id, byte[] Name, string Client, bool IsHolder, long Ttl);
+
+/// <summary>A scheduled task with the last attempt at its latest occurrence, which is in milliseconds since
+/// 1970.</summary>
+internal sealed record InventoryTask(string Name, long Occurrence, int Attempt, string Outcome);

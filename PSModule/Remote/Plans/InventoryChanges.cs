@@ -8,7 +8,7 @@ using static System.FormattableString;
 
 namespace Kv.PowerShell.Remote;
 
-/// <summary>Describes how users, roles and locks change if one state replaces another.</summary>
+/// <summary>Describes how users, roles, locks and tasks change if one state replaces another.</summary>
 internal static class InventoryChanges
 {
     private const int NamedMax = 10;
@@ -37,12 +37,28 @@ internal static class InventoryChanges
             lines.Add(Line("Locks that their holders lose", lost.Select(Describe)));
         }
 
+        if (current.Tasks is { } tasks && restored.Tasks is { } restoredTasks)
+        {
+            var forgotten = Without(tasks, restoredTasks, task => task);
+            lines.Add(
+                Line("Tasks that can run again, because their last run is lost", forgotten.Select(Describe)));
+        }
+        else
+        {
+            lines.Add(TasksIn(restored.Tasks is null ? current : restored));
+        }
+
         return [.. lines.OfType<string>()];
     }
 
     /// <summary>Names all locks of a state that cannot be compared; null if it has none.</summary>
     public static string? LocksIn(Inventory restored) =>
         Line("Locks in the restored data", Claims(restored.Locks ?? []));
+
+    /// <summary>Names all tasks of a state that cannot be compared; null if it has none.</summary>
+    public static string? TasksIn(Inventory state) => Line(
+        "Tasks that can run again if they have run since the restored data",
+        (state.Tasks ?? []).Select(task => $"'{task.Name}'"));
 
     /// <summary>Joins the first items, each on one line and with a limited length.</summary>
     public static string Bounded(IReadOnlyCollection<string> items, string separator) =>
@@ -110,6 +126,9 @@ internal static class InventoryChanges
         from claim in claims
         orderby claim.Ttl descending, !claim.IsHolder
         select Describe(claim, $"time to live {TimeSpan.FromSeconds(claim.Ttl):c}, ");
+
+    private static string Describe(InventoryTask task) =>
+        $"'{task.Name}' ({TaskTimes.Show(TaskTimes.FromMilliseconds(task.Occurrence))})";
 
     private static string Describe(InventoryRole role) => $"'{role.Name}'";
 

@@ -93,7 +93,7 @@ internal sealed class RecoveryReview(
                     ? $"{failure}: no machine has data."
                     : $"{failure}: no member has later data than {_name}. "
                         + "Any later change to them will be undone.");
-            return Note(plan, InventoryChanges.LocksIn(restored));
+            return Note(Note(plan, InventoryChanges.LocksIn(restored)), InventoryChanges.TasksIn(restored));
         }
 
         var changes = InventoryChanges.Between(current, restored);

@@ -92,6 +92,18 @@ public sealed class InventoryChangesTests
     }
 
     [Fact]
+    public void The_tasks_whose_last_run_is_lost_are_named()
+    {
+        InventoryTask kept = new("kept", 1_000, 1, "Succeeded"), later = new("later", 2_000, 1, "Succeeded");
+        var restored = new Inventory { Tasks = [kept, later with { Occurrence = 1_000 }] };
+
+        Assert.Equal(
+            ["Tasks that can run again, because their last run is lost: 'later' (1970-01-01T00:00:02Z)."],
+            InventoryChanges.Between(new() { Tasks = [kept, later] }, restored));
+        Assert.Contains("'kept'; 'later'", Assert.Single(InventoryChanges.Between(new(), restored)));
+    }
+
+    [Fact]
     public void The_report_of_kvnode_is_read_with_the_hosts_of_its_members()
     {
         const string report = """

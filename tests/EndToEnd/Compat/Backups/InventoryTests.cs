@@ -41,6 +41,7 @@ public sealed class InventoryTests : BackupTestBase
             ["deploy true 250 anna on web1", "deploy false 200 a client with lease b"],
             Rows("locks", one =>
                 $"{JsonClient.Text(one["name"])} {one["isHolder"]} {one["ttl"]} {one["client"]}"));
+        Assert.Equal(["bill 5000"], Rows("tasks", task => $"{task["name"]} {task["occurrence"]}"));
         Assert.Equal(node.PeerUrl, (string?)Assert.Single(inventory["peerUrls"]!.AsArray()));
         Assert.All(
             [
@@ -81,6 +82,8 @@ public sealed class InventoryTests : BackupTestBase
     {
         // The holder's note is long enough to be stored in a file.
         var note = "kv-lock; machine=web1; user=anna; padding=" + new string('x', 2_000);
+        const string Record = "kv-task 1\nschedule; cron=@daily; zone=UTC; machine=m; first=1; seen=1\n"
+            + "run; at=5000; outcome=Succeeded; attempt=1";
         (string Path, string Json)[] requests =
         [
             ("lease/grant", """{"ID":11,"TTL":200}"""),
@@ -88,6 +91,9 @@ public sealed class InventoryTests : BackupTestBase
             Put("deploy/c", note, lease: 12),
             Put("deploy/b", "", lease: 11),
             Put("services/1", "not a lock", lease: 11),
+            Put("kv-tasks/bill/record", Record, lease: 0),
+            Put("kv-tasks/removed/record", Record, lease: 0),
+            ("kv/deleterange", $$"""{"key":"{{Base64("kv-tasks/removed/record")}}"}"""),
             Put("released/b", "", lease: 11),
             ("kv/deleterange", $$"""{"key":"{{Base64("released/b")}}"}"""),
             ("auth/role/add", """{"name":"app"}"""),

@@ -1,0 +1,73 @@
+using System.Text;
+using Kv.Client.Core;
+using Kv.Core.Apply;
+using Kv.Core.Mvcc;
+using Kv.Node.Storage.Values;
+
+namespace Kv.Node.Api.Inventories;
+
+/// <summary>Collects the scheduled tasks for an <see cref="Inventory"/>.</summary>
+internal sealed class TaskRecords
+{
+    public const int CountMax = 5_000;
+
+    /// <summary>A value that is larger is not a record.</summary>
+    public const int BytesMax = 128 << 10;
+
+    private static readonly byte[] Root = Encoding.UTF8.GetBytes(TaskKeys.Root);
+
+    private readonly SortedDictionary<string, InventoryTask> _tasks = new(StringComparer.Ordinal);
+
+    public static bool IsRecord(ReadOnlySpan<byte> key) => key.StartsWith(Root)
+        && TaskKeys.NameOf(key.ToArray()) is { } name && key.SequenceEqual(TaskKeys.Record(name));
+
+    /// <summary>Returns null if there are too many tasks, or if a record is damaged.</summary>
+    public static async Task<InventoryTask[]?> ListAsync(
+        StoreState state, ValueReader values, CancellationToken token)
+    {
+        // A task that is running has two keys.
+        var (_, reply) =
+            state.Folder(new FolderRequest(Root, KeyBytes.PrefixEnd(Root)) { Limit = 2 * CountMax });
+        var records = new TaskRecords();
+        foreach (var row in reply.Items.Select(item => item.Row))
+        {
+            try
+            {
+                if (IsRecord(row.Key.Span) && row.ValueLength <= BytesMax)
+                {
+                    var value = await values.ReadAsync(row, token);
+                    records.Put(row.Key.Span, value.Span);
+                }
+            }
+            catch (DamagedValueException)
+            {
+                // The damage must not prevent a recovery.
+                return null;
+            }
+        }
+
+        return reply.Next.IsEmpty ? records.List() : null;
+    }
+
+    /// <summary>Records the latest value of a key for which <see cref="IsRecord"/> is true. A deletion has an
+    /// empty value.</summary>
+    public void Put(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
+    {
+        var name = TaskKeys.NameOf(key.ToArray())!;
+        if (value.Length <= BytesMax && TaskRecordText.Parse(value.ToArray())?.Newest is { } run)
+        {
+            _tasks[name] = new(name, TaskTimes.ToMilliseconds(run.Occurrence), run.Attempt, $"{run.Outcome}");
+        }
+        else
+        {
+            _tasks.Remove(name);
+        }
+    }
+
+    /// <summary>Returns null if there are too many tasks.</summary>
+    public InventoryTask[]? List() => _tasks.Count > CountMax ? null : [.. _tasks.Values];
+}
+
+/// <summary>A scheduled task with the last attempt at its latest occurrence.</summary>
+/// <param name="Occurrence">In milliseconds since 1970.</param>
+internal sealed record InventoryTask(string Name, long Occurrence, int Attempt, string Outcome);
