@@ -11,6 +11,7 @@
 #   scripts/simulate.sh --mutant NAME [--from S]                 with one planted bug of tests/Simulation/Mutants/Bugs
 #   scripts/simulate.sh --core [--seeds N] [--from S]            only Raft cores (tests/Simulation/Core.Simulation)
 #   scripts/simulate.sh --client [--seeds N] [--from S]          clients and a model of a cluster (tests/Simulation/Client.Simulation)
+#   scripts/simulate.sh --client --tasks [--seeds N] [--from S]  clients that share a scheduled task
 #   scripts/simulate.sh --exhaustive [--long] [--scenario NAME]  every schedule of small clusters (tests/Simulation/Core.Exhaustive)
 #   scripts/simulate.sh --mutations [--file NAME]                changes rules of the core, and reports which suite notices each
 set -euo pipefail

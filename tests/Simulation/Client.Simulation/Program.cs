@@ -7,7 +7,8 @@ namespace Kv.ClientSimulation;
 internal static class Program
 {
     private const string Usage = """
-        usage: scripts/simulate.sh --client [--seeds N] [--from S] [--threads T] [--lines L]
+        usage: scripts/simulate.sh --client [--tasks] [--seeds N] [--from S] [--threads T] [--lines L]
+          --tasks       the clients share a scheduled task, and are killed
           --seeds N     number of seeds to run (default 1000)
           --from S      first seed (default 1)
           --threads T   number of seeds to run in parallel (default: one per processor)
@@ -16,7 +17,8 @@ internal static class Program
 
     public static int Main(string[] words)
     {
-        if (Parse([.. words.SkipWhile(word => word == "simulate")]) is not { } options)
+        var hasTasks = words.Contains("--tasks");
+        if (Parse([.. words.Where(word => word is not ("simulate" or "--tasks"))]) is not { } options)
         {
             Console.Error.WriteLine(Usage);
             return 2;
@@ -25,10 +27,10 @@ internal static class Program
         var (from, count) = ((ulong)options["--from"], options["--seeds"]);
         var (clock, gate) = (Stopwatch.StartNew(), new Lock());
         var (failures, acquisitions, simulated) = (0, 0L, TimeSpan.Zero);
-        Seeds.Run(from, count, options["--threads"], Report);
+        Seeds.Run(from, count, options["--threads"], Report, hasTasks);
         if (count == 1 && failures == 1)
         {
-            var trace = Simulator.Run(from, isTraced: true).Trace;
+            var trace = Seeds.RunOne(from, hasTasks, isTraced: true).Trace;
             Console.WriteLine(string.Join('\n', trace.TakeLast(options["--lines"])));
         }
 
@@ -45,7 +47,7 @@ internal static class Program
                 if (outcome.Violation is { } violation)
                 {
                     failures++;
-                    Console.WriteLine(Seeds.Explain(seed, violation));
+                    Console.WriteLine(Seeds.Explain(seed, violation, hasTasks));
                 }
             }
         }

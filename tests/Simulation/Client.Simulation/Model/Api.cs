@@ -9,7 +9,8 @@ internal sealed class Api(World world)
 
     /// <summary>Returns false for the requests that a member serves from its own state.</summary>
     public static bool NeedsQuorum(object request) =>
-        request is not (ProbeRequest or StatusRequest or AuthStatusRequest or MemberListRequest);
+        request is not (ProbeRequest or StatusRequest or ClockRequest or AuthStatusRequest
+            or MemberListRequest);
 
     /// <summary>Returns the error for the headers of a request, other than its token.</summary>
     public RefusalException? CheckHeaders(Server server, Attempt attempt)
@@ -37,7 +38,7 @@ internal sealed class Api(World world)
 
         var cluster = server.Cluster;
         var transaction = new Transaction(cluster, put => world.Writes.NoteApplied(put, cluster));
-        var response = request switch
+        var response = (world.Tasks?.Distort(request) ?? request) switch
         {
             RangeRequest range => Limit(transaction.Range(range)),
             PutRequest put => transaction.Put(put),
@@ -49,6 +50,7 @@ internal sealed class Api(World world)
             LeaseKeepAliveRequest renewal => cluster.Leases.Renew(renewal.Id),
             LeaseRevokeRequest revoke => cluster.Leases.Revoke(revoke.Id),
             StatusRequest => StatusOf(server),
+            ClockRequest => world.Tasks?.ClockOf(server) ?? new ClockResponse(),
             MemberListRequest => MembersOf(cluster),
             LoginRequest => new LoginResponse(cluster.Token),
             _ => new Response(),

@@ -104,7 +104,11 @@ internal sealed class FaultInjector(World world)
     /// <summary>Deletes the key of a holder or waiter, or revokes its lease, as an operator does.</summary>
     private void RemoveClaim(Cluster cluster)
     {
-        var queue = cluster.Store.Read(KeyRange.Below(Chance.Pick([World.Lock, World.Election])));
+        var name = world.Tasks is null
+            ? Chance.Pick([World.Lock, World.Election])
+            : TaskKeys.Root + TaskScenario.Name;
+        var queue = cluster.Store.Read(KeyRange.Below(name));
+        queue.RemoveAll(one => world.Tasks is not null && one.Lease == 0);
         if (queue.Count == 0)
         {
             return;
@@ -113,6 +117,7 @@ internal sealed class FaultInjector(World world)
         var row = Chance.Pick(queue);
         Loop.Trace?.Invoke($"an operator removes {row.Key.Text()}");
         world.Holders.NoteRemoval(row);
+        world.Tasks?.Ledger.Removed.Add(row.Lease);
         if (Chance.Percent(50))
         {
             cluster.Leases.Revoke(row.Lease);

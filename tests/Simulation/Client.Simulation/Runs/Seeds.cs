@@ -4,7 +4,8 @@ namespace Kv.ClientSimulation;
 internal static class Seeds
 {
     /// <summary>Calls an action with the outcome of each seed, on several threads.</summary>
-    public static void Run(ulong from, int count, int threads, Action<ulong, Outcome> report)
+    public static void Run(
+        ulong from, int count, int threads, Action<ulong, Outcome> report, bool hasTasks = false)
     {
         var taken = -1;
         var workers = Enumerable.Range(0, threads).Select(_ => new Thread(Work)).ToList();
@@ -15,11 +16,15 @@ internal static class Seeds
         {
             while (Interlocked.Increment(ref taken) is var index && index < count)
             {
-                report(from + (ulong)index, Simulator.Run(from + (ulong)index));
+                report(from + (ulong)index, RunOne(from + (ulong)index, hasTasks));
             }
         }
     }
 
-    public static string Explain(ulong seed, string violation) =>
-        $"seed {seed}: {violation}\n  to repeat it: scripts/simulate.sh --client --from {seed} --seeds 1";
+    public static Outcome RunOne(ulong seed, bool hasTasks, bool isTraced = false) =>
+        hasTasks ? TaskSimulator.Run(seed, isTraced) : Simulator.Run(seed, isTraced);
+
+    public static string Explain(ulong seed, string violation, bool hasTasks = false) =>
+        $"seed {seed}: {violation}\n  to repeat it: scripts/simulate.sh --client"
+        + $"{(hasTasks ? " --tasks" : null)} --from {seed} --seeds 1";
 }

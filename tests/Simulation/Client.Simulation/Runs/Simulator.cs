@@ -14,16 +14,21 @@ internal sealed class Simulator(World world)
 
     private readonly List<Actor> _actors = [];
 
-    public static Outcome Run(ulong seed, bool isTraced = false)
+    public static Outcome Run(ulong seed, bool isTraced = false) => OnOneThread(() =>
+    {
+        var world = new World(seed, isTraced);
+        new Simulator(world).Run();
+        return new(world.Loop.Violation, world.Loop.Lines, world.Loop.Now, world.Holders.Acquisitions);
+    });
+
+    public static Outcome OnOneThread(Func<Outcome> run)
     {
         // With the context of a test framework, .NET would move continuations to the thread pool.
         var context = SynchronizationContext.Current;
         SynchronizationContext.SetSynchronizationContext(null);
         try
         {
-            var world = new World(seed, isTraced);
-            new Simulator(world).Run();
-            return new(world.Loop.Violation, world.Loop.Lines, world.Loop.Now, world.Holders.Acquisitions);
+            return run();
         }
         finally
         {

@@ -40,7 +40,10 @@ internal sealed class World
 
     public Chance Chance { get; }
 
-    public Setup Setup { get; }
+    public Setup Setup { get; set; }
+
+    /// <summary>Null unless the clients share a scheduled task.</summary>
+    public TaskScenario? Tasks { get; set; }
 
     public Api Api { get; }
 
