@@ -46,8 +46,10 @@ internal static class TaskRules
 
     /// <summary>Returns the record with a new run, after the occurrences that were missed before
     /// it.</summary>
+    /// <param name="began">The time at which the call chose its occurrence. Later ones may have become due
+    /// since then, and they must count as missed even for a new task.</param>
     public static TaskRecord Start(
-        StoredTask task, TaskCall call, TaskDecision decision, long lease, DateTime now)
+        StoredTask task, TaskCall call, TaskDecision decision, long lease, DateTime began, DateTime now)
     {
         var (record, occurrence) = (task.Settled(), decision.Occurrence);
         var run = new TaskRun(occurrence, TaskOutcome.Running)
@@ -60,8 +62,8 @@ internal static class TaskRules
             Lease = lease,
         };
         return Trim(new(
-            ScheduleNotes.With(record.Schedules, call, now),
-            [.. record.Runs, .. MissedBefore(record, call, occurrence, now), run],
+            ScheduleNotes.With(record.Schedules, call, began),
+            [.. record.Runs, .. MissedBefore(record, call, occurrence, began), run],
             [.. record.Requests.Where(requested => requested != occurrence)]));
     }
 

@@ -33,7 +33,7 @@ internal sealed record TaskStart(TaskDecision Decision, ClusterTime Time, TaskTu
             }
 
             var keeper = await LeaseKeeper.GrantAsync(client, seconds, call).ConfigureAwait(false);
-            var started = TaskRules.Start(task, asked, decision, keeper.Id, time.Now);
+            var started = TaskRules.Start(task, asked, decision, keeper.Id, time.Reported, time.Now);
             if (await ClaimAsync(store, task, started, asked.Caller, keeper, call).ConfigureAwait(false)
                 is { } claim)
             {

@@ -192,7 +192,7 @@ public sealed class TaskRulesTests
             return decision;
         }
 
-        var started = TaskRules.Start(_task, call, decision, ++_lease, now);
+        var started = TaskRules.Start(_task, call, decision, ++_lease, now, now);
         var ended = TaskRules.Finish(started, started.Last! with { Outcome = outcome })!;
         KeyValue[] claims = outcome == TaskOutcome.Running ? [new() { Lease = _lease }] : [];
         _task = new("job", TaskRecordText.Parse(TaskRecordText.Write(ended)), _lease, claims);
