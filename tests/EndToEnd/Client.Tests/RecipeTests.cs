@@ -1,4 +1,5 @@
-using System.Globalization;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 
 namespace Kv.Client.Tests;
 
@@ -31,25 +32,19 @@ public sealed class RecipeTests(SharedServer server)
         {
             await using var kv = new KvClient(server.ConnectionString);
             #region recipe deployment
-            var time = TimeSpan.FromMinutes(30);
-            switch (step)
+            var noExpiry = Timeout.InfiniteTimeSpan;
+            await (step switch
             {
-                case "begin":
-                    await kv.LockForOwnerAsync("deploy", run, time);
-                    break;
-                case "deploy":
-                    await kv.ResumeLockAsync("deploy", run, time);  // throws if the run has lost the lock
-                    await DeployAsync();
-                    break;
-                case "end":
-                    await kv.UnlockAsync("deploy", run);
-                    break;
-                default:
-                    throw new ArgumentException($"unknown step: {step}");
-            }
+                "begin" => kv.LockForOwnerAsync("deploy", run, noExpiry),
+                "deploy" => kv.ResumeLockAsync("deploy", run, noExpiry),    // throws without the lock
+                "end" => (Task)kv.UnlockAsync("deploy", run),
+                _ => throw new ArgumentException($"unknown step: {step}"),
+            });
             #endregion
-
-            Task DeployAsync() => Task.Run(() => deployed.Add(run));
+            if (step == "deploy")
+            {
+                deployed.Add(run);
+            }
         }
     }
 
@@ -70,15 +65,19 @@ public sealed class RecipeTests(SharedServer server)
         async Task RunAsync(string machine, bool hasBooted = false, bool isHealthy = true)
         {
             await using var kv = new KvClient(server.ConnectionString);
-            #region recipe patching
+            var slots = 2;
             if (hasBooted)
             {
+                #region recipe booted
                 await CheckHealthAsync();                           // throws if the server is unhealthy
                 await kv.UnlockAsync("patching", machine);
+                #endregion
                 return;
             }
 
-            await kv.LockForOwnerAsync("patching", machine, TimeSpan.FromHours(4), new() { MaxHolders = 2 });
+            #region recipe patching
+            var options = new KvLockOptions { MaxHolders = slots };
+            await kv.LockForOwnerAsync("patching", machine, Timeout.InfiniteTimeSpan, options);
             await PatchAsync();
             await RebootAsync();
             #endregion
@@ -92,49 +91,62 @@ public sealed class RecipeTests(SharedServer server)
     }
 
     [Fact]
-    public async Task The_daily_task_is_repeated_after_a_failure_or_a_loss_but_not_after_a_success()
+    public async Task The_nightly_task_passes_on_a_failure_or_a_loss_and_does_not_repeat_the_run()
     {
-        var (now, reports) = (new DateTime(2027, 1, 3, 23, 0, 0, DateTimeKind.Utc), 0);
         await Assert.ThrowsAsync<IOException>(() => RunAsync(_ => throw new IOException("no printer")));
+        await _kv.DeletePrefixAsync("kv-tasks/report/");
         await Assert.ThrowsAsync<KvLockLostException>(() => RunAsync(async lost =>
         {
-            await _kv.DeletePrefixAsync("report/", CancellationToken.None);
+            await _kv.UnlockAsync((await _kv.GetLockAsync("kv-tasks/report", lost)).Holders[0], default);
             await Task.Delay(Timeout.Infinite, lost);
         }));
-        await Task.WhenAll(Enumerable.Range(0, 3).Select(_ => RunAsync(CountAsync)));
-        Assert.Equal(1, reports);
-        Assert.NotEqual(0, (await _kv.GetAsync("reports/2027-01-03"))!.LeaseId);
-        now = now.AddHours(1);
-        await RunAsync(CountAsync);
-        Assert.Equal(2, reports);
+        await _kv.DeletePrefixAsync("kv-tasks/report/");
+        var results =
+            await Task.WhenAll(Enumerable.Range(0, 3).Select(_ => RunAsync(_ => Task.CompletedTask)));
+        // The next night may begin in between.
+        var runs = results.Where(result => result.Status == KvTaskStatus.Ran).ToList();
+        Assert.NotEmpty(runs);
+        Assert.Distinct(runs.Select(result => result.Occurrence));
 
-        Task CountAsync(CancellationToken lost) => Task.FromResult(Interlocked.Increment(ref reports));
-
-        async Task RunAsync(Func<CancellationToken, Task> report)
+        async Task<KvTaskResult> RunAsync(Func<CancellationToken, Task> report)
         {
             await using var kv = new KvClient(server.ConnectionString);
-            var clock = new FixedClock(now);
-            #region recipe daily task
-            await kv.UseLockAsync("report", async (_, stop) =>
-            {
-                var day = clock.GetUtcNow().ToString("yyyy-MM-dd", CultureInfo.InvariantCulture);
-                if (await kv.GetAsync($"reports/{day}", stop) is null)
-                {
-                    await ReportAsync(stop);
-                    await kv.PutAsync($"reports/{day}", Environment.MachineName, TimeSpan.FromDays(7), stop);
-                }
-            });
+            #region recipe nightly task
+            var nightly = new KvTaskOptions("0 1 * * *") { TimeZone = "Europe/Berlin" };
+            var result = await kv.RunTaskAsync("report", nightly, (run, stop) => ReportAsync(stop));
             #endregion
+            return result;
 
             Task ReportAsync(CancellationToken lost) => report(lost);
         }
     }
 
+    [Fact]
+    public async Task A_hosted_task_runs_and_an_invalid_schedule_stops_the_registration()
+    {
+        var builder = HostingTests.CreateBuilder(server.ConnectionString);
+        #region scheduled task
+        builder.AddKvClient("kv");
+        var nightly = new KvTaskOptions("0 1 * * *") { TimeZone = "Europe/Berlin" };
+        builder.Services.AddKvScheduledTask<Invoices>("invoices", nightly);
+        #endregion
+        var mistake = Assert.Throws<ArgumentException>(
+            () => builder.Services.AddKvScheduledTask<Invoices>("other", new("0 25 * * *")));
+        Assert.Contains("Hours", mistake.Message, StringComparison.Ordinal);
+        using var host = builder.Build();
+        await host.StartAsync();
+        await Eventually.Holds(async () => await _kv.GetAsync("invoiced") is not null, "the task runs");
+        await host.StopAsync();
+    }
+
     private Task WhenWaitingAsync(string name, string owner) => Eventually.Holds(
         async () => (await _kv.GetLockAsync(name)).Waiters.Any(one => one.Owner == owner), $"{owner} waits");
 
-    private sealed class FixedClock(DateTime now) : TimeProvider
+    #region scheduled task class
+    internal sealed class Invoices(IKvClient kv) : IKvScheduledTask
     {
-        public override DateTimeOffset GetUtcNow() => now;
+        public Task RunAsync(KvTaskRun run, CancellationToken stop) =>
+            kv.Transaction().If(run.IsHeld).Put("invoiced", $"{run.Occurrence:O}").CommitAsync(stop);
     }
+    #endregion
 }

@@ -15,6 +15,8 @@ public sealed class SharedLockTests(TwoStores servers)
     [InlineData("--owner=", "between 1 and 200 characters")]
     [InlineData("--owner=a", "--owner needs --ttl")]
     [InlineData("--owner=a --ttl=0", "--owner needs --ttl")]
+    [InlineData("--no-expiry", "--no-expiry needs --owner")]
+    [InlineData("--owner=a --no-expiry --ttl=5", "cannot be used with --ttl")]
     [InlineData("--resume", "need --owner")]
     [InlineData("--release", "need --owner")]
     [InlineData("--owner=a --resume --release", "cannot be used together")]
@@ -28,6 +30,16 @@ public sealed class SharedLockTests(TwoStores servers)
         Assert.Equal(128, code);
         Assert.Contains(expected, error, StringComparison.Ordinal);
         Assert.Empty(await _ctl.RunAsync("lock", "mistaken", "--list"));
+    }
+
+    [Fact]
+    public async Task A_lock_without_expiry_has_a_lease_of_a_century()
+    {
+        var held = await _ctl.RunAsync("lock", "lasting", "--owner=a", "--no-expiry", "-w", "json");
+        using var json = JsonDocument.Parse(held);
+        var lease = $"{json.RootElement.GetProperty("lease").GetInt64():x}";
+
+        Assert.Contains("TTL(3153600000s)", await _ctl.RunAsync("lease", "timetolive", lease));
     }
 
     [Fact]

@@ -26,7 +26,7 @@ Describe 'The assembly <_>' -ForEach 'Kv.dll', 'Kv.Formats.dll' -Tag Extended {
         $packages = dotnet msbuild "$PSScriptRoot/../../Support/Harness" -getProperty:NuGetPackageRoot
         $context = [Runtime.Loader.AssemblyLoadContext]::new($name)
         $null = $context.LoadFromAssemblyPath((Convert-Path "$packages/newtonsoft.json/13.0.1/lib/netstandard2.0/Newtonsoft.Json.dll"))
-        'Sylvan.Data.Csv', 'Tomlyn', 'YamlDotNet' | ForEach-Object { $null = $context.LoadFromAssemblyPath((Join-Path $folder "$_.dll")) }
+        'Cronos', 'Sylvan.Data.Csv', 'TimeZoneConverter', 'Tomlyn', 'YamlDotNet' | ForEach-Object { $null = $context.LoadFromAssemblyPath((Join-Path $folder "$_.dll")) }
         Get-MissingMember $context.LoadFromAssemblyPath((Join-Path $folder $name)) | Should -BeNullOrEmpty
     }
 }

@@ -1,4 +1,5 @@
 # Runs the scripts of docs/recipes.md and of the README as they are printed, in strict mode, against three members.
+# ExecTests in Ctl.CSharp.Tests runs the recipe for kvctl.
 
 BeforeAll {
     . "$PSScriptRoot/common.ps1"
@@ -39,10 +40,10 @@ AfterAll {
 
 Describe 'The recipes' {
     It 'are short, and the README shows one' {
-        $recipes | Should -HaveCount 8
-        $recipes | ForEach-Object { $_.Split("`n").Count | Should -BeLessOrEqual 15 }
-        Select-String Set-StrictMode ?.ps1 | Should -HaveCount 8
-        (Get-Content -Raw "$PSScriptRoot/../../../README.md").Contains($recipes[2]) | Should -BeTrue
+        $recipes | Should -HaveCount 9
+        $recipes -notmatch 'Sync-KvKey' | ForEach-Object { $_.Split("`n").Count | Should -BeLessOrEqual 8 }
+        Select-String Set-StrictMode ?.ps1 | Should -HaveCount 9
+        (Get-Content -Raw "$PSScriptRoot/../../../README.md").Contains($recipes[3]) | Should -BeTrue
     }
 
     It 'keep a deployment locked across processes' -Tag Extended {
@@ -54,31 +55,36 @@ Describe 'The recipes' {
         Get-KvLock deploy | Should -BeNullOrEmpty
     }
 
-    It 'patch two servers at a time' {
-        'a', 'b' | ForEach-Object { ./2.ps1 -Server $_ | Should -Be patch, reboot }
+    It 'halt a rollout at servers that fail or do not come back healthy' {
+        ./2.ps1 -Slots 2 -Server a | Should -Be patch, reboot
+        Set-Content patch.ps1 'exit 1'
+        { ./2.ps1 -Slots 2 -Server b } | Should -Throw 'The patch failed.'
+        Set-Content check-health.ps1 'exit 1'
+        { ./3.ps1 a } | Should -Throw 'This server is not healthy.'
         { Lock-KvResource patching -MaxHolders 2 -NoWait } | Should -Throw '*(owner a)*(owner b)*'
-        ./2.ps1 -Booted -Server a | Should -Be check-health
-        ./2.ps1 -Server c | Should -Be patch, reboot
+        Get-KvLock patching | Get-KvLease | ForEach-Object { $_.TimeToLive.TotalDays | Should -BeGreaterThan 36000 }
+        'patch', 'check-health' | ForEach-Object { Set-Content "$_.ps1" "'$_'" }
+        ./3.ps1 a | Should -Be check-health
+        ./2.ps1 -Slots 2 -Server c | Should -Be patch, reboot
         (Get-KvLock patching).Owner | Should -Be b, c
     }
 
-    It 'repeat a daily task only after a failure' {
-        Set-Content report.ps1 'throw "broken"'
-        { ./3.ps1 } | Should -Throw broken
+    It 'record a nightly task that ends with exit 1 as failed' {
+        Set-Content report.ps1 'exit 1'
+        { ./4.ps1 } | Should -Throw -ErrorId 'KvTaskFailed*'
+        (Get-KvTask report).State | Should -Be Failed
         Set-Content report.ps1 '"report"'
-        $runs = @(./3.ps1; ./3.ps1; ./3.ps1)
-        $runs[0] | Should -Be report
-        # Midnight may pass in between.
-        $runs | Should -HaveCount (Get-KvKey reports/ -Prefix -CountOnly)
+        Restart-KvTask report -Confirm:$false
+        (./4.ps1)[0] | Should -Be report
     }
 
     It 'number builds and read flags' {
-        "$(./4.ps1)" | Should -Be 'build 1 False'
+        "$(./7.ps1)" | Should -Be 'build 1 False'
         Set-KvKey flags/other on
         Set-KvKey flags/signing $true
-        "$(./4.ps1)" | Should -Be 'build 2 True'
+        "$(./7.ps1)" | Should -Be 'build 2 True'
         Set-KvKey flags/signing $false
-        "$(./4.ps1)" | Should -Be 'build 3 False'
+        "$(./7.ps1)" | Should -Be 'build 3 False'
     }
 
     It 'reload after the start and after changes' -Tag Extended {
@@ -87,41 +93,18 @@ Describe 'The recipes' {
         ./6.ps1 | Select-Object -First 2 | Should -Be 1, 9
     }
 
-    It 'pass keys as the environment' -Tag Unix {
-        Set-KvKey env/RECIPE_HOST 'a b;$c'
-        ./7.ps1 bash -p -c 'echo $RECIPE_HOST' | Should -BeExactly 'a b;$c'
-        $env:RECIPE_HOST | Should -BeNullOrEmpty
-    }
-
-    It 'pass arguments to the program unchanged, and ignore the key env/' -Tag Unix, Extended {
-        Set-KvKey env/ ''
-        Set-KvKey env/RECIPE_EMPTY ''
-        $words = '--url=http://db:80', '*.ps1', '', 'a "b" c\', '-x:true', '--', '~', '7.ps1', '-c', '--%', '$HOME'
-        $command = @('sh', '-c', 'printf "<%s>\n" "${RECIPE_EMPTY-unset}" "$@"; exit 3', 'sh') + $words
-        $expected = @('') + $words | ForEach-Object { "<$_>" }
-        ./7.ps1 @command | Should -BeExactly $expected
-        $LASTEXITCODE | Should -Be 3
-        Invoke-File (@('7.ps1') + $command) | Should -BeExactly ($expected + 'exit 3')
-    }
-
-    It 'run a program without arguments in the current folder' -Tag Unix {
-        ./7.ps1 ls | Should -Contain 7.ps1
-    }
-
-    It 'pass the items of a list as separate arguments' -Tag Unix {
-        $list = 'x', 'y'
-        ./7.ps1 printf '<%s>' $list z | Should -BeExactly '<x><y><z>'
-    }
-
-    It 'work with pwsh -File: <_>' -Tag Core, Extended -ForEach '1.ps1 begin 43;1.ps1 deploy 43;1.ps1 end 43', '2.ps1 -Booted', '4.ps1', '8.ps1 -List' {
+    It 'work with pwsh -File: <_>' -Tag Core, Extended -ForEach '1.ps1 begin 43;1.ps1 deploy 43;1.ps1 end 43', '3.ps1', '7.ps1', '9.ps1' {
         foreach ($command in $_.Split(';')) { Invoke-File $command.Split(' ') | Select-Object -Last 1 | Should -Be 'exit 0' }
     }
 
-    It 'list the machines that are alive' {
+    It 'keep a dead machine in the list, with the time when it was last seen' {
+        $before = [datetime]::Now.AddSeconds(-1)
         ./8.ps1
-        ./8.ps1 -List | Should -Be ([Environment]::MachineName)
+        (./9.ps1).IsAlive | Should -BeTrue
         Get-KvKey alive/ -Prefix | Remove-KvLease
-        ./8.ps1 -List | Should -BeNullOrEmpty
+        $machine = ./9.ps1
+        "$($machine.Machine) $($machine.IsAlive)" | Should -Be "$([Environment]::MachineName) False"
+        $machine.LastSeen | Should -BeGreaterThan $before
     }
 
     It 'promote settings with a preview and undo' -Tag Extended {

@@ -100,7 +100,7 @@ public sealed class ConventionTests
     {
         string[] notPlural =
             ["Seconds", "Status", "Previous", "Access", "Exists", "Tls", "Loss", "MaxHolders",
-                "DefaultCredentials"];
+                "DefaultCredentials", "MaxAttempts"];
         foreach (var parameter in Own(name))
         {
             Assert.True(char.IsUpper(parameter.Name[0]), parameter.Name);

@@ -157,6 +157,7 @@ public sealed partial class Sandbox : IAsyncLifetime, IDisposable
             nameof(KvLockClaim) => "Get-KvLock x",
             nameof(KvCandidacy) => "Enter-KvElection x",
             _ when type == typeof(KvOperationType) => "'Put'",
+            _ when type == typeof(DateTime?) => "[datetime]::new(2026, 1, 2)",
             _ when type.IsEnum => $"'{Enum.GetNames(type)[0]}'",
             _ => throw new NotSupportedException($"Add a sample of {type} for -{parameter.Name}."),
         }).WithoutErrors().Single<object>();

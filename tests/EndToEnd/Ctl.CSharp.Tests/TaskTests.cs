@@ -1,0 +1,72 @@
+using System.Text.Json.Nodes;
+using Harness;
+using Xunit;
+
+namespace Kv.Ctl.Tests;
+
+/// <summary>The commands for scheduled tasks. The client simulator has the cases of the rules.</summary>
+[Collection(OneByOne.Name)]
+[Trait("Needs", "linux")]
+public sealed class TaskTests(TwoStores servers)
+{
+    /// <summary>No further occurrence becomes due during a test.</summary>
+    private const string Rarely = "--schedule=0 0 29 2 MON";
+
+    [Fact]
+    public async Task A_failed_task_is_unhealthy_until_a_requested_run_succeeds()
+    {
+        const string Print = "echo $KV_TASK_NAME $KV_TASK_OCCURRENCE $KV_TASK_ATTEMPT";
+        string[] run = ["run", "bill", Rarely, "--", "sh", "-c"];
+        var failed = await TaskAsync([.. run, $"{Print}; exit 3"]);
+        Assert.Equal((3, "bill 2016-02-29T00:00:00Z 1\n"), (failed.ExitCode, failed.Output));
+        var skipped = await TaskAsync([.. run, "exit 4"]);
+        Assert.Equal(0, skipped.ExitCode);
+        Assert.Contains("no attempts left", skipped.Output, StringComparison.Ordinal);
+        var list = await TaskAsync("list", "bill");
+        Assert.Equal(6, list.ExitCode);
+        Assert.Matches(@"^bill, failed, \S+Z, \S+, 2044-02-29T00:00:00Z, exit status 3\n$", list.Output);
+
+        await TaskAsync("restart", "bill", "--occurrence=2016-02-29T00:00:00Z");
+
+        Assert.Equal("bill 2016-02-29T00:00:00Z 2\n", (await TaskAsync([.. run, Print])).Output);
+        Assert.Equal(0, (await TaskAsync("list", "bill")).ExitCode);
+        var history = JsonNode.Parse((await TaskAsync("history", "bill", "-w", "json")).Output)!.AsArray();
+        Assert.Equal(["failed", "succeeded"], history.Select(one => (string?)one!["outcome"]));
+        Assert.Equal(0, (await TaskAsync("remove", "bill")).ExitCode);
+        Assert.Equal(1, (await TaskAsync("list", "bill")).ExitCode);
+    }
+
+    [Theory]
+    [InlineData("--schedule=0 25 * * *", "true", 128, "Hours")]
+    [InlineData("--time-zone=Europe/Berln", "true", 128, "'Europe/Berln' is unknown")]
+    [InlineData("--max-attempts=0", "true", 128, "between 1 and 100")]
+    [InlineData("--max-attempts=1", "./missing.sh", 1, "not an executable file")]
+    public async Task A_mistake_is_named_before_anything_runs(
+        string flag, string program, int code, string text)
+    {
+        var result = await TaskAsync("run", "mistaken", Rarely, flag, "--", program);
+
+        Assert.Equal(code, result.ExitCode);
+        Assert.Contains(text, result.Error, StringComparison.Ordinal);
+        Assert.Contains(
+            "does not exist", (await TaskAsync("list", "mistaken")).Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_run_that_is_terminated_is_interrupted_even_if_its_program_exits_with_0()
+    {
+        using var process = KvCtl.Begin(
+            $"--endpoints={servers.KvUrl}", "task", "run", "stopped", Rarely, "--",
+            "sh", "-c", "trap 'exit 0' TERM; echo ready; while :; do sleep 1; done");
+        Assert.Equal("ready", await process.StandardOutput.ReadLineAsync());
+
+        process.Terminate();
+
+        await process.WaitForExitAsync().WaitAsync(Eventually.Patience);
+        Assert.Equal(5, process.ExitCode);
+        Assert.StartsWith("stopped, interrupted", (await TaskAsync("list", "stopped")).Output);
+    }
+
+    private Task<CommandResult> TaskAsync(params string[] arguments) =>
+        KvCtl.TryAsync([$"--endpoints={servers.KvUrl}", "task", .. arguments]);
+}
