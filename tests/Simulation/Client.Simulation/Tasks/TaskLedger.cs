@@ -37,11 +37,12 @@ internal sealed class TaskLedger(World world, TaskScenario scenario)
         var isScheduled = Array.Exists(scenario.Timetables, one => one.Between(time, time).Count > 0);
         Require(time <= scenario.Now, "task-early", $"{execution} has started at {scenario.Now:s}");
         Require(isScheduled, "task-schedule", $"{execution} is in no schedule");
-        var isAlone = active is null || Removed.Contains(turn.Run.Lease);
-        Require(isAlone, "task-overlap", $"{execution} overlaps {active}");
+        // The runner may not know yet that its claim was removed, and that a later attempt has begun.
+        var isRemoved = Removed.Contains(turn.Run.Lease);
+        Require(active is null || isRemoved, "task-overlap", $"{execution} overlaps {active}");
         Require(earlier.Count < scenario.MaxAttempts, "task-attempts", $"{execution} exceeds the limit");
         Require(
-            !earlier.Exists(one => one is { IsReported: true, Result: TaskOutcome.Succeeded }),
+            isRemoved || !earlier.Exists(one => one is { IsReported: true, Result: TaskOutcome.Succeeded }),
             "task-once",
             $"{execution} repeats a success");
         var isSecondToday = Array.TrueForAll(scenario.Timetables, one => one.IsDaily)
