@@ -21,7 +21,6 @@ public sealed class RightsTests(Store store) : IClassFixture<Store>
             store.Page("users"),
             async page =>
             {
-                await AddAsync(page, "Add a role", "root");
                 await AddAsync(page, "Add a role", "reader");
                 await AddUserAsync(page, "root", "root");
                 await AddUserAsync(page, "anna", "reader");
@@ -86,6 +85,8 @@ public sealed class RightsTests(Store store) : IClassFixture<Store>
         await page.GetByRole(AriaRole.Button, new() { Name = "Add a user" }).ClickAsync();
         await page.GetByLabel("Name").FillAsync(name);
         await page.GetByLabel("Password").FillAsync("secret");
+        await Expect(page.DialogButton("Add")).ToBeDisabledAsync();
+        await page.GetByLabel("Type it again").FillAsync("secret");
         await DoAsync(page, "Add");
         await page.GetByRole(AriaRole.Button, new() { Name = $"Change the user {name}" }).ClickAsync();
         await page.GetByRole(AriaRole.Button, new() { Name = "Grant a role" }).ClickAsync();

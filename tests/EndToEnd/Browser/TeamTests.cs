@@ -97,6 +97,35 @@ public sealed class TeamTests(Team team) : IClassFixture<Team>
         Assert.Equal("secret", JsonClient.Text((await team.GetAsync("private/a"))!["value"]));
     }
 
+    [Fact]
+    public async Task A_limited_user_sees_all_keys_of_their_lease_and_revokes_it()
+    {
+        await team.CallAsync("lease/grant", new { ID = 0xa1, TTL = 6000 });
+        await team.CallAsync("lease/grant", new { ID = 0xb1, TTL = 6000 });
+        await team.PutAsync("private/leased", "", lease: 0xb1);
+        string[] keys = [.. Enumerable.Range(0, 5).Select(i => $"app/leased/{i}")];
+        foreach (var key in keys)
+        {
+            await team.PutAsync(key, "", lease: 0xa1);
+        }
+
+        await team.VisitAsync(
+            "anna",
+            0,
+            "leases",
+            async page =>
+            {
+                await Expect(page.GetByText("1 lease with keys that you may read")).ToBeVisibleAsync();
+                await page.GetByRole(AriaRole.Link, new() { Name = "and 2 more" }).ClickAsync();
+                await Expect(page.Column("Keys").GetByRole(AriaRole.Link)).ToHaveTextAsync(keys);
+                await page.Locator("tbody").ChooseAsync("Revoke");
+                await Expect(page.GetByRole(AriaRole.Dialog).GetByRole(AriaRole.Link)).ToHaveTextAsync(keys);
+                await page.DialogButton("Revoke").ClickAsync();
+                await Expect(page.GetByText("Lease a1 has ended.")).ToBeVisibleAsync();
+            },
+            "status of 403");
+    }
+
     private static async Task EditAsync(IPage page, string text)
     {
         await page.GetByRole(AriaRole.Button, new() { Name = "Edit" }).ClickAsync();

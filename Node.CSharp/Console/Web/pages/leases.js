@@ -1,8 +1,8 @@
 // Leases with their remaining time and their keys.
 
-import { call, mayWrite } from '../api.js';
+import { call, mayWrite, permissionDenied } from '../api.js';
 import { fromText, interval, labelled, toParameter } from '../bytes.js';
-import { proposeChange } from '../change.js';
+import { ConflictError, proposeChange } from '../change.js';
 import { hex, kvctl } from '../commands.js';
 import { copyButton, emptyState, fill, make, menu, setText, showSeconds, table, tableRow } from '../dom.js';
 import { rest } from '../live.js';
@@ -14,11 +14,14 @@ const shownAtFirst = 25;
 
 const refreshMs = 5_000;
 
-/** Number of keys listed per lease. */
+/** Number of keys listed per lease: in the list of leases, and for a single lease. */
 const keysMax = 3;
+const ownKeysMax = 1_000;
 
 /** Delay after the last typed character before filtering. */
 const typingMs = 200;
+
+const noLeases = 'There are no leases. A lease deletes its keys unless a client renews it in time.';
 
 export async function show(element, parameters, signal) {
   let shownMax = shownAtFirst;
@@ -34,7 +37,7 @@ export async function show(element, parameters, signal) {
   const said = make('span', { class: 'muted', role: 'status' });
   const list = table('Leases', headings, []);
   const rows = list.querySelector('tbody');
-  const empty = emptyState('There are no leases. A lease deletes its keys unless a client renews it in time.');
+  const empty = emptyState(noLeases);
   const more = make('button', { hidden: true, onclick: () => {
     shownMax *= 2;
     read();
@@ -76,41 +79,71 @@ export async function show(element, parameters, signal) {
     return { matches: ids.filter(id => withKey.has(id) || id === text || hex(id).includes(digits)), isWhole };
   }
 
+  /** Returns { ids, isPartial }. Listing all leases needs permission for the keys of all of them. */
+  async function listLeases() {
+    try {
+      const { leases = [] } = await call('/v3/lease/leases', {}, signal);
+      return { ids: leases.map(({ ID }) => ID), isPartial: false };
+    } catch (error) {
+      if (error.code !== permissionDenied) {
+        throw error;
+      }
+
+      const { key, range_end: rangeEnd } = interval('');
+      const { leases } = await call('/console/api/leases', { key, rangeEnd, text: '' }, signal);
+      return { ids: leases, isPartial: true };
+    }
+  }
+
+  /** Returns a lease, without its keys if the user may not read all of them. */
+  async function readLease(id) {
+    try {
+      return await call('/v3/lease/timetolive', { ID: id, keys: true }, signal);
+    } catch (error) {
+      if (error.code !== permissionDenied) {
+        throw error;
+      }
+
+      return { ...await call('/v3/lease/timetolive', { ID: id }, signal), hasHiddenKeys: true };
+    }
+  }
+
   async function read() {
     const text = filter.value.trim();
-    const { leases = [] } = await call('/v3/lease/leases', {}, signal);
-    const ids = leases.map(({ ID }) => ID);
-    const found = wanted && ids.filter(id => hex(id) === wanted);
+    const { ids, isPartial } = await listLeases();
+    const found = wanted && idsOf(wanted);
     const { matches, isWhole } = await search(ids, text);
     const shown = found || matches.slice(0, shownMax);
-    const known = await Promise.all(shown.map(id => call('/v3/lease/timetolive', { ID: id, keys: true }, signal)));
+    const known = await Promise.all(shown.map(readLease));
+    const living = known.filter(({ TTL = '0' }) => Number(TTL) >= 0);
     // A response for an earlier filter may arrive last.
     if (text !== filter.value.trim()) {
       return;
     }
 
     fill(said, found
-      ? [found.length === 0 ? `Lease ${wanted} has ended. ` : '', make('button', { onclick: applyFilter }, 'Show all leases')]
+      ? [living.length === 0 ? `Lease ${wanted} has ended. ` : '',
+        make('button', { onclick: applyFilter }, 'Show all leases')]
       : ids.length > 0 && [
         text !== '' && `${matches.length.toLocaleString('en')} of `,
         ids.length === 1 ? '1 lease' : `${ids.length.toLocaleString('en')} leases`,
+        isPartial && ' with keys that you may read',
         !isWhole && ' (incomplete: there are too many keys to search all of them)',
       ]);
     empty.hidden = Boolean(found) || ids.length > 0;
-    list.hidden = shown.length === 0;
+    setText(empty.firstChild, isPartial ? 'No lease has a key that you may read.' : noLeases);
+    list.hidden = living.length === 0;
     more.hidden = Boolean(found) || matches.length <= shownMax;
 
     // Reuse the rows of existing leases, so that a click is not lost during an update.
     const old = new Map([...rows.children].map(row => [row.id, row]));
-    const now = known.filter(({ TTL }) => Number(TTL) >= 0).map(lease => {
+    const now = living.map(lease => {
       const row = old.get(`lease-${lease.ID}`) ?? drawLease(lease.ID);
       setText(row.children[1].firstChild, `${showSeconds(lease.TTL ?? 0)} of ${showSeconds(lease.grantedTTL ?? 0)}`);
-      const { keys = [] } = lease;
-      if (row.keys !== keys.join()) {
-        row.keys = keys.join();
-        fill(row.children[2].firstChild,
-          keys.slice(0, keysMax).map(key => make('div', null, make('a', { href: `#/keys?${new URLSearchParams([toParameter('key', atob(key))])}` }, labelled(atob(key))))),
-          keys.length > keysMax && make('span', { class: 'muted' }, `and ${(keys.length - keysMax).toLocaleString('en')} more`));
+      const drawn = [Boolean(found), lease.hasHiddenKeys, lease.keys].join();
+      if (row.keys !== drawn) {
+        row.keys = drawn;
+        fill(row.children[2].firstChild, drawKeys(lease, found ? ownKeysMax : keysMax));
       }
 
       return row;
@@ -156,14 +189,55 @@ export async function show(element, parameters, signal) {
   }
 
   async function revoke(id) {
-    const { keys = [] } = await call('/v3/lease/timetolive', { ID: id, keys: true }, signal);
+    let lease = await readLease(id);
+    const keys = make('div', {
+      class: 'lease-keys', tabindex: 0, role: 'region', 'aria-label': 'Keys of the lease',
+    });
+    const draw = () => fill(keys, drawKeys(lease, ownKeysMax));
+    draw();
     return proposeChange('Revoke a lease', {
-      what: () => `This revokes the lease ${hex(id)} and deletes its keys (${keys.length.toLocaleString('en')}).`,
+      results: keys,
+      what: () => `This revokes the lease ${hex(id)} and deletes its keys`
+        + (lease.hasHiddenKeys ? '.' : ` (${(lease.keys ?? []).length.toLocaleString('en')}).`),
       lines: () => ({ kvctl: kvctl(`lease revoke ${hex(id)}`), powershell: `Remove-KvLease 0x${hex(id)}` }),
-      act: () => call('/v3/lease/revoke', { ID: id }),
+      async act() {
+        const [seen, now] = [new Set(lease.keys), await readLease(id)];
+        if (now.keys?.some(key => !seen.has(key))) {
+          throw new ConflictError('The lease has new keys. Nothing was deleted.', {
+            button: 'Review again',
+            accept() {
+              lease = now;
+              draw();
+            },
+          });
+        }
+
+        await call('/v3/lease/revoke', { ID: id });
+      },
       done: 'Lease revoked.',
       button: 'Revoke',
       isDangerous: true,
     }, signal);
   }
+}
+
+/** Converts the hexadecimal ID of a link. Returns no ID if it is invalid. */
+function idsOf(text) {
+  const [, sign, digits] = /^(-?)([0-9a-f]{1,16})$/i.exec(text) ?? [];
+  return digits ? [sign + BigInt(`0x${digits}`)] : [];
+}
+
+function drawKeys({ ID: id, keys = [], hasHiddenKeys }, max) {
+  if (hasHiddenKeys) {
+    return make('span', { class: 'muted' }, 'It has keys that you may not read.');
+  }
+
+  const rest = `and ${(keys.length - max).toLocaleString('en')} more`;
+  const links = keys.map(key => atob(key)).sort().slice(0, max).map(key => make('div', null,
+    make('a', { href: `#/keys?${new URLSearchParams([toParameter('key', key)])}` }, labelled(key))));
+  if (keys.length <= max) {
+    return links;
+  }
+
+  return [links, max < ownKeysMax ? make('a', { href: `#/leases?id=${hex(id)}` }, rest) : rest];
 }

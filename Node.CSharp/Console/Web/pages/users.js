@@ -1,11 +1,11 @@
 // Users, their roles, and the permissions of roles.
 
 import { call, loadSettings, mayWrite, settings } from '../api.js';
-import { after, fromText, label, labelled } from '../bytes.js';
-import { proposeChange } from '../change.js';
+import { after, fromText, interval, label, labelled } from '../bytes.js';
+import { Pending, proposeChange } from '../change.js';
 import { byName } from '../cluster.js';
 import { kvctl, powershellPrefix, powershellText, withArguments } from '../commands.js';
-import { emptyState, fill, make, menu, notify, table } from '../dom.js';
+import { emptyState, fill, make, menu, notify, showCount, table } from '../dom.js';
 import { rest } from '../live.js';
 
 export const title = 'Users';
@@ -18,43 +18,87 @@ const permissionKey = key => powershellText(key.replace(/\*$/, '`*'));
 /** How often to ask whether users or roles have changed. */
 const refreshMs = 3_000;
 
+/** Number of users, and of roles, shown initially. Each one needs a request. */
+const shownAtFirst = 50;
+
+/** Delay after the last typed character before filtering. */
+const typingMs = 200;
+
 export async function show(element, parameters, signal) {
-  let revision;
+  let [revision, typing, reads, shownMax] = [null, null, 0, shownAtFirst];
+  const readAgain = () => read().catch(error => signal.aborted || notify(error.message, true));
+  const filter = make('input', { type: 'search', id: 'filter', autocapitalize: 'none', oninput: () => {
+    clearTimeout(typing);
+    typing = setTimeout(readAgain, typingMs);
+  } });
+  const counted = make('span', { class: 'muted', role: 'status' });
+  const more = make('button', { onclick: () => {
+    shownMax *= 2;
+    readAgain();
+  } }, 'Show more');
+  const finding = make('div', { class: 'find', hidden: true },
+    make('label', { for: 'filter' }, 'Filter'), filter, counted, more);
+  const tables = make('div');
+  fill(element, finding, tables);
   await read();
   while (!signal.aborted) {
     await rest(refreshMs, signal);
     const status = signal.aborted ? null : await call('/v3/auth/status', {}, signal).catch(() => null);
     if (status && status.authRevision !== revision) {
-      await read().catch(error => signal.aborted || notify(error.message, true));
+      await readAgain();
     }
   }
 
+  /** Returns the names that match the filter, in order. */
+  function matching(names) {
+    const text = filter.value.trim().toLowerCase();
+    return names.filter(name => name.toLowerCase().includes(text)).sort(byName.compare);
+  }
+
   async function read() {
-    revision = (await call('/v3/auth/status', {}, signal)).authRevision;
-    const [{ users = [] }, { roles = [] }] = await Promise.all([call('/v3/auth/user/list', {}, signal), call('/v3/auth/role/list', {}, signal)]);
-    users.sort(byName.compare);
-    roles.sort(byName.compare);
+    const number = ++reads;
+    const { authRevision } = await call('/v3/auth/status', {}, signal);
+    const [{ users: allUsers = [] }, { roles: allRoles = [] }] =
+      await Promise.all(['user', 'role'].map(kind => call(`/v3/auth/${kind}/list`, {}, signal)));
+    const matches = [allUsers, allRoles].map(matching);
+    const [users, roles] = matches.map(names => names.slice(0, shownMax));
+    // The role root can be granted without being in the list.
+    const grantable = [...allRoles.filter(role => role !== 'root').sort(byName.compare), 'root'];
     const held = await Promise.all(users.map(name => call('/v3/auth/user/get', { name }, signal)));
     const granted = await Promise.all(roles.map(role => call('/v3/auth/role/get', { role }, signal)));
+    if (number !== reads) {
+      return;
+    }
+
+    revision = authRevision;
+    finding.hidden = filter.value === '' && Math.max(allUsers.length, allRoles.length) <= shownAtFirst;
+    more.hidden = matches.every(names => names.length <= shownMax);
+    fill(counted, `${users.length} of ${showCount(allUsers.length, 'user')}, `
+      + `${roles.length} of ${showCount(allRoles.length, 'role')}`);
     const act = change => change.then(isDone => isDone && read()).catch(error => signal.aborted || notify(error.message, true));
     const change = (name, look, propose) => mayWrite() && make('button', { class: look, onclick: () => act(propose()) }, name);
-    fill(element,
+    fill(tables,
       make('div', { class: settings.hasUsers ? 'notice good' : 'notice' },
         make('span', null, settings.hasUsers ? 'Authentication is enabled. Clients sign in, and their roles decide what they can do.' : 'Authentication is disabled: anyone can read and write everything, regardless of users and roles.'),
         settings.hasUsers ? mayWrite() && menu('More', [['Disable authentication …', () => act(enable())]]) : change('Enable authentication', '', enable)),
       make('div', { class: 'part' }, make('h2', null, 'Users'), change('Add a user', 'primary', addUser)),
-      users.length === 0 ? make('div', { class: 'card' }, emptyState('There are no users. Authentication requires one named root, with the role root.')) : table('Users', ['Name', 'Roles', ...mayWrite() ? ['Actions'] : []], users.map((name, at) => [
+      allUsers.length === 0 ? make('div', { class: 'card' },
+        emptyState('There are no users. Authentication requires one named root, with the role root.'))
+        : table('Users', ['Name', 'Roles', ...mayWrite() ? ['Actions'] : []], users.map((name, at) => [
         labelled(fromText(name)),
         (held[at].roles ?? []).map(role => make('span', { class: 'badge' }, labelled(fromText(role)),
           mayWrite() && make('button', { class: 'plain', 'aria-label': `Revoke the role ${role} from ${name}`, onclick: () => act(revokeRole(name, role)) }, '×'))),
         ...mayWrite() ? [menu(`Change the user ${name}`, [
-          ['Grant a role …', () => act(grantRole(name, roles.filter(role => !held[at].roles?.includes(role))))],
+          ['Grant a role …', () =>
+            act(grantRole(name, grantable.filter(role => !held[at].roles?.includes(role))))],
           ['New password …', () => act(changePassword(name))],
           ['Delete …', () => act(remove('user', name))],
         ])] : [],
       ])),
       make('div', { class: 'part' }, make('h2', null, 'Roles'), change('Add a role', 'primary', addRole)),
-      roles.length === 0 ? make('div', { class: 'card' }, emptyState('There are no roles. A role allows its users to read or write some keys.')) : table('Roles', ['Name', 'Keys', ...mayWrite() ? ['Actions'] : []], roles.map((role, at) => [
+      allRoles.length === 0 ? make('div', { class: 'card' },
+        emptyState('There are no roles. A role allows its users to read or write some keys.'))
+        : table('Roles', ['Name', 'Keys', ...mayWrite() ? ['Actions'] : []], roles.map((role, at) => [
         labelled(fromText(role)),
         role === 'root' ? make('span', { class: 'muted' }, 'all permissions') : (granted[at].perm ?? []).map(permission => make('div', null,
           `${kinds[permission.permType ?? 'READ']} `, showInterval(permission),
@@ -87,25 +131,31 @@ export async function show(element, parameters, signal) {
   }
 
   function addUser() {
-    const [name, password] = [textField('name'), make('input', { id: 'new-password', type: 'password', autocomplete: 'new-password', required: true })];
+    const [name, password] = [textField('name'), passwordFields('Password')];
     return proposeChange('Add a user', {
-      fields: [make('label', { for: 'name' }, 'Name'), name, make('label', { for: 'new-password' }, 'Password'), password],
-      what: () => `This adds the user ${label(named(name))}, who has no permissions until you grant a role.`,
+      fields: [make('label', { for: 'name' }, 'Name'), name, password.elements],
+      what() {
+        password.read();
+        return `This adds the user ${label(named(name))}, who has no permissions until you grant a role.`;
+      },
       // Omit the password, which must not appear in the shell history. Both commands prompt for it.
       lines: () => ({ kvctl: withArguments('user add', [named(name)]), powershell: `New-KvUser ${powershellText(named(name))} (Read-Host 'New password' -AsSecureString)` }),
-      act: () => call('/v3/auth/user/add', { name: name.value, password: password.value }),
+      act: () => call('/v3/auth/user/add', { name: name.value, password: password.read() }),
       done: 'User added.',
       button: 'Add',
     }, signal);
   }
 
   function changePassword(name) {
-    const password = make('input', { id: 'new-password', type: 'password', autocomplete: 'new-password', required: true });
+    const password = passwordFields('New password');
     return proposeChange('Set a new password', {
-      fields: [make('label', { for: 'new-password' }, 'New password'), password],
-      what: () => `This changes the password of ${label(fromText(name))}, who must sign in again.`,
+      fields: password.elements,
+      what() {
+        password.read();
+        return `This changes the password of ${label(fromText(name))}, who must sign in again.`;
+      },
       lines: () => ({ kvctl: withArguments('user passwd', [fromText(name)]), powershell: `Set-KvUser ${powershellText(fromText(name))} (Read-Host 'New password' -AsSecureString)` }),
-      act: () => call('/v3/auth/user/changepw', { name, password: password.value, mustTakeEffect: true }),
+      act: () => call('/v3/auth/user/changepw', { name, password: password.read(), mustTakeEffect: true }),
       done: 'Password changed.',
       button: 'Change',
     }, signal);
@@ -172,22 +222,55 @@ export async function show(element, parameters, signal) {
     }, signal);
   }
 
-  function grantPermission(role) {
+  async function grantPermission(role) {
+    const readGranted = async () => (await call('/v3/auth/role/get', { role }, signal)).perm ?? [];
+    let granted = await readGranted();
     const kind = make('select', { id: 'kind' }, make('option', { value: 'READ' }, 'Read'), make('option', { value: 'WRITE' }, 'Write'), make('option', { value: 'READWRITE' }, 'Read and write'));
     const key = textField('key');
     const isPrefix = make('input', { type: 'checkbox', checked: true });
-    const target = () => named(key, 'Enter a key, or the prefix of several keys.');
-    const access = () => ({ READ: 'Read', WRITE: 'Write', READWRITE: 'ReadWrite' })[kind.value];
+    const isAll = make('input', { type: 'checkbox', oninput: () => {
+      [key.disabled, isPrefix.disabled, isPrefix.checked] = [isAll.checked, isAll.checked, true];
+    } });
+    const target = () => isAll.checked ? '' : named(key, 'Enter a key, or the prefix of several keys.');
+    const range = () => isPrefix.checked ? interval(target()) : { key: btoa(target()), range_end: '' };
+    const present = () => {
+      const wanted = range();
+      const same = granted.find(one => one.key === wanted.key && (one.range_end ?? '') === wanted.range_end);
+      return same && (same.permType ?? 'READ');
+    };
+    // A grant replaces the permission for the same keys, so it must include what the role already has.
+    const combined = () => (present() ?? kind.value) === kind.value ? kind.value : 'READWRITE';
+    const access = () => ({ READ: 'Read', WRITE: 'Write', READWRITE: 'ReadWrite' })[combined()];
     return proposeChange('Allow keys', {
-      fields: [make('label', { for: 'kind' }, 'Access'), kind, make('label', { for: 'key' }, 'Key'), key, make('label', { class: 'check' }, isPrefix, 'and all keys that begin with it')],
-      what: () => `This lets users with the role ${label(fromText(role))} ${kinds[kind.value]} ${isPrefix.checked ? 'all keys that begin with ' : ''}“${label(target())}”.`,
-      lines: () => ({
-        kvctl: withArguments(`role grant-permission${isPrefix.checked ? ' --prefix' : ''}`, [fromText(role), kind.value.toLowerCase(), target()]),
-        powershell: `Grant-KvPermission ${powershellText(fromText(role))} ${(isPrefix.checked ? powershellPrefix : permissionKey)(target())} ${access()}${isPrefix.checked ? ' -Prefix' : ''}`,
-      }),
-      act: () => call('/v3/auth/role/grant', {
-        name: role, perm: { permType: kind.value, key: btoa(target()), range_end: isPrefix.checked ? btoa(after(target())) : '' },
-      }),
+      fields: [
+        make('label', { for: 'kind' }, 'Access'), kind, make('label', { for: 'key' }, 'Key'), key,
+        make('label', { class: 'check' }, isPrefix, 'and all keys that begin with it'),
+        make('label', { class: 'check' }, isAll, 'Every key in the cluster'),
+      ],
+      what() {
+        if (present() === combined()) {
+          throw new Pending(`The role may already ${kinds[present()]} these keys. `
+            + 'To allow less, revoke that permission first.');
+        }
+
+        return [
+          `This lets users with the role ${label(fromText(role))} ${kinds[combined()]} `,
+          showInterval(range()), '.', present() && ` So far, they may only ${kinds[present()]} them.`,
+        ];
+      },
+      lines() {
+        const [flag, parameter] = isPrefix.checked ? [' --prefix', ' -Prefix'] : ['', ''];
+        const keys = (isPrefix.checked ? powershellPrefix : permissionKey)(target());
+        const words = [fromText(role), combined().toLowerCase(), target()];
+        return {
+          kvctl: withArguments(`role grant-permission${flag}`, words),
+          powershell: `Grant-KvPermission ${powershellText(fromText(role))} ${keys} ${access()}${parameter}`,
+        };
+      },
+      async act() {
+        granted = await readGranted();
+        await call('/v3/auth/role/grant', { name: role, perm: { permType: combined(), ...range() } });
+      },
       done: 'Permission granted.',
       button: 'Allow',
     }, signal);
@@ -217,6 +300,25 @@ export async function show(element, parameters, signal) {
 
 function textField(id) {
   return make('input', { id, required: true, autocapitalize: 'none', spellcheck: 'false' });
+}
+
+/** Asks for a password twice, because a typing error would lock its user out: { elements, read() }. */
+function passwordFields(name) {
+  const [first, second] = ['new-password', 'new-password-again']
+    .map(id => make('input', { id, type: 'password', autocomplete: 'new-password', required: true }));
+  return {
+    elements: [
+      make('label', { for: first.id }, name), first,
+      make('label', { for: second.id }, 'Type it again'), second,
+    ],
+    read() {
+      if (first.value !== second.value) {
+        throw new Pending('Type the same password twice.');
+      }
+
+      return first.value;
+    },
+  };
 }
 
 /** Returns the value of a required field, or throws an error. */

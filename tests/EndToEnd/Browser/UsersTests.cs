@@ -1,0 +1,50 @@
+using Microsoft.Playwright;
+using Xunit;
+using static Microsoft.Playwright.Assertions;
+
+namespace Browser;
+
+/// <summary>Tests the page for users and roles.</summary>
+public sealed class UsersTests(Store store) : IClassFixture<Store>
+{
+    [Fact]
+    public async Task Allowing_to_read_keeps_the_permission_to_write_and_a_role_can_have_all_keys()
+    {
+        await store.CallAsync("/v3/auth/role/add", new() { ["name"] = "ops" });
+        await Chromium.VisitAsync(store.Page("users"), async page =>
+        {
+            var row = page.GetByRole(AriaRole.Row).Filter(new() { HasText = "ops" });
+            foreach (var (access, result) in new[] { ("WRITE", "write"), ("READ", "read and write") })
+            {
+                await row.ChooseAsync("Allow keys");
+                await page.GetByLabel("Access").SelectOptionAsync(access);
+                await page.GetByLabel("Every key").CheckAsync();
+                await page.DialogButton("Allow").ClickAsync();
+                await Expect(row).ToContainTextAsync($"ops{result} all keys");
+            }
+        });
+    }
+
+    [Fact]
+    public async Task Of_many_users_only_those_that_are_shown_are_requested()
+    {
+        for (var i = 0; i < 120; i++)
+        {
+            await store.CallAsync("/v3/auth/user/add", new() { ["name"] = $"user{i}", ["password"] = "x" });
+        }
+
+        await Chromium.VisitAsync(store.Page("overview"), async page =>
+        {
+            var requests = 0;
+            page.Request += (_, sent) =>
+                requests += sent.Url.EndsWith("user/get", StringComparison.Ordinal) ? 1 : 0;
+            await page.GetByRole(AriaRole.Link, new() { Name = "Users" }).ClickAsync();
+            await Expect(page.GetByText("50 of 120 users")).ToBeVisibleAsync();
+            Assert.Equal(50, requests);
+
+            await page.GetByLabel("Filter").FillAsync("USER119");
+            await Expect(page.GetByRole(AriaRole.Region, new() { Name = "Users" }).Locator("tbody tr"))
+                .ToContainTextAsync(["user119"]);
+        });
+    }
+}
