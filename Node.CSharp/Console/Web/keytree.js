@@ -14,6 +14,9 @@ const pageMax = 10_000;
 /** Number of rows to draw above and below the visible ones. */
 const margin = 8;
 
+/** Delay after scrolling before the rows that have become visible are read again. */
+const settleMs = 150;
+
 /** How long a changed row is highlighted. */
 const flashMs = 1_500;
 
@@ -27,7 +30,8 @@ export function makeTree(onpick, signal) {
   const canvas = make('div', { class: 'rows' });
   const notice = make('p', { class: 'muted', role: 'status' });
   const tree = make('div', {
-    class: 'tree', role: 'tree', tabindex: 0, 'aria-label': 'Keys', onscroll: schedule, onkeydown: press, onclick: click,
+    class: 'tree', role: 'tree', tabindex: 0, 'aria-label': 'Keys',
+    onscroll: scroll, onkeydown: press, onclick: click,
   }, canvas);
   const element = make('div', { class: 'tree-box' }, tree, notice);
   new ResizeObserver(schedule).observe(tree);
@@ -42,6 +46,13 @@ export function makeTree(onpick, signal) {
   let current = 0;
   let selected = null;
   let isScheduled = false;
+  /** The last read. Reads take turns, because each replaces items by their positions. */
+  let turn = Promise.resolve();
+  /** Whether keys have changed since the view was opened. Rows out of sight may then be outdated. */
+  let hasChanged = false;
+  let [openedAt, settling] = [0, null];
+  /** The scroll position of the last reload, which included a margin. */
+  let reloadedTop = 0;
 
   return { element, open, refresh, select, reveal, enter };
 
@@ -49,7 +60,8 @@ export function makeTree(onpick, signal) {
   async function open(next) {
     const folder = { start: next.start, end: next.end, cut: next.cut, items: [], next: next.start };
     const isSame = view && ['start', 'separator', 'search', 'inValues'].every(part => view[part] === next[part]);
-    view = next;
+    // A slow read of the previous view must not delay this one.
+    [view, turn] = [next, Promise.resolve()];
     if (!isSame) {
       // Do not leave the rows of the previous view next to the new one.
       [root, current, tree.scrollTop] = [null, 0, 0];
@@ -58,7 +70,7 @@ export function makeTree(onpick, signal) {
 
     const answer = await more(folder);
     if (view === next && !signal.aborted) {
-      root = folder;
+      [root, openedAt, hasChanged] = [folder, answer.revision, false];
       arrange();
     }
 
@@ -85,20 +97,53 @@ export function makeTree(onpick, signal) {
       return folder.reading;
     }
 
-    const limit = Math.min(Math.max(pageMin, folder.items.length), pageMax);
-    folder.reading = list(folder, limit, folder.next);
-    try {
-      const answer = await folder.reading;
+    folder.reading = inTurn(async () => {
+      if (folder.next === null) {
+        return null;
+      }
+
+      const limit = Math.min(Math.max(pageMin, folder.items.length), pageMax);
+      const answer = await list(folder, limit, folder.next);
       folder.items.push(...answer.items);
       folder.next = answer.next;
       return answer;
+    });
+    try {
+      return await folder.reading;
     } finally {
       folder.reading = null;
     }
   }
 
-  /** Reloads the visible rows. Returns their revision. */
-  async function refresh() {
+  function inTurn(read) {
+    const result = turn.then(read);
+    turn = result.catch(() => {});
+    return result;
+  }
+
+  /** Reloads the visible rows. Returns the oldest revision that it has read. */
+  function refresh() {
+    return inTurn(reloadVisible);
+  }
+
+  function scroll() {
+    schedule();
+    if (Math.abs(tree.scrollTop - reloadedTop) > (margin - 1) * rowHeight) {
+      refreshSoon();
+    }
+  }
+
+  function refreshSoon() {
+    clearTimeout(settling);
+    if (hasChanged && view.revision === 0) {
+      // The page reports a failure at the next change, when it reads the same rows.
+      settling = setTimeout(() => refresh().catch(error => console.debug(error)), settleMs);
+    }
+  }
+
+  async function reloadVisible() {
+    arrange();
+    reloadedTop = tree.scrollTop;
     const [first, last] = drawn();
     const folders = new Map();
     for (const row of rows.slice(first, last + 1)) {
@@ -106,7 +151,7 @@ export function makeTree(onpick, signal) {
       folders.set(row.folder, [Math.min(seen[0], row.index), Math.max(seen[1], row.index)]);
     }
 
-    if (folders.size === 0) {
+    if (folders.size === 0 && root !== null) {
       folders.set(root, [0, 0]);
     }
 
@@ -114,8 +159,13 @@ export function makeTree(onpick, signal) {
     for (const [folder, [from, to]] of folders) {
       const before = folder.items.slice(from, to + 1);
       const following = folder.items[to + 1]?.name ?? folder.next;
-      const answer = await list(folder, pageMax, from === 0 ? folder.start : folder.items[from].name, following ?? folder.end);
-      revision = answer.revision;
+      const start = from === 0 ? folder.start : folder.items[from]?.name;
+      if (start === undefined || start === following) {
+        continue;
+      }
+
+      const answer = await list(folder, pageMax, start, following ?? folder.end);
+      revision ||= answer.revision;
       const known = new Map(before.map(item => [item.name, item]));
       const items = answer.items.map(item => renew(known.get(item.name), item));
       folder.items.splice(from, before.length, ...items);
@@ -125,11 +175,13 @@ export function makeTree(onpick, signal) {
       }
     }
 
+    hasChanged ||= revision > openedAt;
     if (!signal.aborted) {
       arrange();
     }
 
-    return revision;
+    // Only rows that have yet to be loaded are visible.
+    return revision || (await list({ ...view }, 1)).revision;
   }
 
   /** Updates an item, and keeps it open if it was open. */
@@ -138,7 +190,9 @@ export function makeTree(onpick, signal) {
       return old;
     }
 
-    return old?.items ? Object.assign(old, { count: item.count }) : { ...item, changedAt: performance.now() };
+    // A folder stays the same object, because a click may be opening it.
+    const isFolder = old && old.modRevision === undefined && item.modRevision === undefined;
+    return Object.assign(isFolder ? old : {}, item, !old?.isOpen && { changedAt: performance.now() });
   }
 
   /** Converts the open folders to a flat list of rows. */
@@ -247,13 +301,20 @@ export function makeTree(onpick, signal) {
   }
 
   async function toggle(item) {
-    if (!item.isOpen && !item.items) {
-      Object.assign(item, { items: [], next: item.start });
-      await more(item);
+    const opens = !item.isOpen;
+    if (opens) {
+      await load(item);
     }
 
-    item.isOpen = !item.isOpen;
+    item.isOpen = opens;
     arrange();
+    refreshSoon();
+  }
+
+  /** Reads a closed folder from its start, because nothing has kept its items up to date. */
+  async function load(folder) {
+    await inTurn(() => folder.isOpen || Object.assign(folder, { items: [], next: folder.start }));
+    await more(folder);
   }
 
   function activate(at) {
@@ -293,9 +354,8 @@ export function makeTree(onpick, signal) {
         return item && at >= 0 && go(at);
       }
 
-      if (!item.items) {
-        Object.assign(item, { items: [], next: item.start });
-        await more(item);
+      if (!item.isOpen) {
+        await load(item);
       }
 
       item.isOpen = true;

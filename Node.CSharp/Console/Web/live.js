@@ -1,7 +1,7 @@
 // Keeps a view up to date at a cost that does not depend on the number of changes: waits for one change, reloads the
 // view, and only then waits for the next one.
 
-import { ApiError, stream, unavailable } from './api.js';
+import { ApiError, permissionDenied, stream, unavailable } from './api.js';
 
 /**
  * Minimum delay between two reads. The longer one applies to keys that change constantly, and while the node is
@@ -11,21 +11,24 @@ const pauseMs = 500;
 const longPauseMs = 2_000;
 
 /**
- * Calls read() now, and again after each change in a list of ranges ({ key, range_end }). read() must return the revision it has
- * read. Returns when the signal fires or the node refuses the watch.
+ * Calls read(first) now, and again after each change in a list of ranges ({ key, range_end }). read() must
+ * return the revision that it has read. "first" is the revision of the change that caused the call; 0 if
+ * unknown. Calls onlost() during an outage, and reads again afterwards. Without onlost, an outage during the
+ * first read is an error. Returns when the signal fires.
  */
-export async function follow(intervals, read, signal) {
-  let revision = await read();
+export async function follow(intervals, read, signal, onlost = null) {
+  let revision = onlost ? null : await read(0);
   while (!signal.aborted) {
     try {
-      revision ??= await read();
+      revision ??= await read(0);
       const started = performance.now();
-      if (!await changed(intervals, revision + 1, signal)) {
+      const first = await changed(intervals, revision + 1, signal);
+      if (signal.aborted) {
         return;
       }
 
       const pause = performance.now() - started < pauseMs ? longPauseMs : pauseMs;
-      revision = await read();
+      revision = await read(first);
       await rest(pause, signal);
     } catch (error) {
       if (signal.aborted) {
@@ -38,26 +41,30 @@ export async function follow(intervals, read, signal) {
 
       // The cluster may be restored during the outage, and then has other keys at the same revision.
       revision = null;
+      onlost?.();
       await rest(longPauseMs, signal);
     }
   }
 }
 
-/** Waits until a range has changed since a revision. Returns false if the node refuses the watch. */
+/** Waits until a range has changed since a revision. Returns the revision of that change; 0 if unknown. */
 async function changed(intervals, revision, signal) {
-  const first = new AbortController();
-  let isKnown = true;
-  await stream('/v3/watch', intervals.map(interval => ({ create_request: { ...interval, start_revision: revision } })), message => {
-    if (message.canceled) {
-      // A compacted revision means that there were changes. Any other reason is a refusal.
-      isKnown = message.compact_revision !== undefined;
-    }
-
+  const found = new AbortController();
+  const requests = intervals.map(interval => ({ create_request: { ...interval, start_revision: revision } }));
+  let last = {};
+  await stream('/v3/watch', requests, message => {
+    last = message;
     if (message.canceled || message.events) {
-      first.abort();
+      found.abort();
     }
-  }, AbortSignal.any([signal, first.signal]));
-  return isKnown;
+  }, AbortSignal.any([signal, found.signal]));
+  // A compacted revision means that there may have been changes. Any other reason is a refusal.
+  if (last.canceled && last.compact_revision === undefined) {
+    const reason = last.cancel_reason ?? 'the node has ended the watch';
+    throw new ApiError(reason.includes('permission denied') ? permissionDenied : unavailable, reason);
+  }
+
+  return Number(last.events?.[0].kv.mod_revision ?? 0);
 }
 
 /** Waits for a delay, and until the page is visible: pages in the background send no requests. */

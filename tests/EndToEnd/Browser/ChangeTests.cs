@@ -82,8 +82,9 @@ public sealed class ChangeTests(Store store) : IClassFixture<Store>
             await store.PutAsync("events/<b>", "here");
             await Expect(rows.First).ToContainTextAsync("events/<b>");
             await store.FillAsync(2_000, i => $"events/{i}");
-            await Expect(page.GetByText("More than 100 changes per second").First).ToBeVisibleAsync();
-            Assert.InRange(await rows.CountAsync(), 100, 500);
+            var revision = await store.RevisionAsync();
+            await Expect(rows.Last).ToContainTextAsync($"to {revision} are missing");
+            await Expect(rows).ToHaveCountAsync(501);
         });
     }
 

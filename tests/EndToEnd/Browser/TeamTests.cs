@@ -126,6 +126,35 @@ public sealed class TeamTests(Team team) : IClassFixture<Team>
             "status of 403");
     }
 
+    [Fact]
+    public Task Watch_shows_each_change_once_and_in_order_and_continues_after_Back_and_a_new_sign_in() =>
+        team.VisitAsync(
+            "anna",
+            2,
+            "watch",
+            async page =>
+            {
+                await Expect(page.GetByText("Waiting for changes.")).ToBeVisibleAsync();
+                string[] keys = ["web/1", "app/2", "web/3", "app/4"];
+                foreach (var key in keys)
+                {
+                    await team.PutAsync(key, "");
+                }
+
+                await Expect(page.Column("Key")).ToHaveTextAsync(Enumerable.Reverse(keys));
+                await page.GetByRole(AriaRole.Link, new() { Name = "app/4" }).ClickAsync();
+                await Expect(page.Locator(".details h2")).ToHaveTextAsync("app/4");
+                await team.PutAsync("web/5", "");
+                await page.GoBackAsync();
+                await Expect(page.Column("Key")).ToHaveCountAsync(5);
+
+                await page.GetByRole(AriaRole.Button, new() { Name = "Sign out" }).ClickAsync();
+                await team.PutAsync("app/6", "");
+                await Team.SignInAsync(page, "anna");
+                await Expect(page.Column("Key"))
+                    .ToHaveTextAsync(["app/6", "web/5", .. Enumerable.Reverse(keys)]);
+            });
+
     private static async Task EditAsync(IPage page, string text)
     {
         await page.GetByRole(AriaRole.Button, new() { Name = "Edit" }).ClickAsync();

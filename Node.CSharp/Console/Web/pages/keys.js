@@ -215,7 +215,7 @@ export async function show(element, parameters, signal) {
           await tree.reveal(selected);
         }
 
-        if (revision === 0 && search === '') {
+        if (revision === 0) {
           await follow(rights.readable(prefix), async () => {
             const read = await tree.refresh();
             if (!ended.aborted) {

@@ -1,11 +1,11 @@
 // Shows changes to keys as they happen.
 
-import { ApiError, permissionDenied, stream, unavailable } from '../api.js';
+import { user } from '../api.js';
 import { fromParameter, fromText, labelled, toParameter, utf8 } from '../bytes.js';
 import { explain } from '../change.js';
+import { readChanges } from '../changelog.js';
 import { fill, make, setText, showBytes, table, tableRow } from '../dom.js';
-import { rowOf } from '../keychange.js';
-import { rest } from '../live.js';
+import { follow } from '../live.js';
 import { loadRights } from '../rights.js';
 
 export const title = 'Watch';
@@ -15,14 +15,14 @@ const headings = ['Time', 'Revision', 'Event', 'Key', 'Value'];
 /** Maximum number of events on the page. */
 const shownMax = 500;
 
-/** Maximum number of events per second. Above it, the watch pauses until the next second. */
-const rateMax = 100;
-
-/** Delay before connecting to the node again. */
-const reconnectMs = 2_000;
-
 /** Maximum number of bytes shown of a value. */
 const valueMax = 120;
+
+/**
+ * The last list outlives the page, so that it continues after Back or a new sign-in: { user, prefix, rows,
+ * revision }. The revision is the last one that was read; null before the first read.
+ */
+let kept = null;
 
 export async function show(element, parameters, signal) {
   const rights = await loadRights(signal);
@@ -38,9 +38,6 @@ export async function show(element, parameters, signal) {
   const stop = make('button', { onclick: () => stop.textContent === 'Stop' ? end() : start() });
   const said = make('p', { class: 'muted', role: 'status' });
   const list = table('Events', headings, []);
-  const rows = list.querySelector('tbody');
-  // The table appears with its first row.
-  list.hidden = true;
   fill(element, make('div', { class: 'find' }, make('label', { for: 'prefix' }, 'Keys that begin with'), search, stop), said, list);
   start();
 
@@ -56,65 +53,78 @@ export async function show(element, parameters, signal) {
     const ended = AbortSignal.any([signal, watching.signal]);
     fill(stop, 'Stop');
     fill(said, 'Connecting …');
-    while (!ended.aborted) {
-      try {
-        await watchForAWhile(ended);
-      } catch (error) {
-        if (ended.aborted) {
-          return;
-        }
+    if (kept?.user !== user() || kept.prefix !== prefix) {
+      kept = { user: user(), prefix, rows: make('tbody'), revision: null };
+    }
 
-        if (!(error instanceof ApiError) || error.code !== unavailable) {
-          end();
-          fill(said, explain(error));
-          return;
-        }
-
-        fill(said, 'The connection was lost. Changes are shown again once the node responds.');
-        await rest(reconnectMs, ended);
+    const [log, ranges] = [kept, rights.readable(prefix)];
+    list.querySelector('tbody').replaceWith(log.rows);
+    list.hidden = log.rows.childElementCount === 0;
+    try {
+      await follow(ranges, first => read(log, ranges, first, ended), ended,
+        () => fill(said, 'The connection was lost. The list continues once the node responds.'));
+    } catch (error) {
+      if (!ended.aborted) {
+        end();
+        fill(said, explain(error));
       }
     }
   }
 
-  /** Shows events until there are too many per second. */
-  async function watchForAWhile(ended) {
-    const enough = new AbortController();
-    let [second, count, last] = [0, 0, 0];
-    await stream('/v3/watch', rights.readable(prefix).map(interval => ({ create_request: interval })), ({ events = [], created, canceled, cancel_reason: reason }) => {
-      if (canceled) {
-        watching.abort();
-        fill(stop, 'Resume');
-        fill(said, explain(new ApiError(/permission denied/.test(reason) ? permissionDenied : unavailable, reason)));
-      } else if (created) {
-        setText(said, 'Waiting for changes. The newest appear first.');
-      }
+  /** Adds the changes since the last read. Reading the history keeps several ranges in one order. */
+  async function read(log, ranges, first, ended) {
+    const from = log.revision === null ? Number.MAX_SAFE_INTEGER : log.revision + 1;
+    const { changes, revision, compacted, cut } = await readChanges(ranges, from, shownMax, ended);
+    ended.throwIfAborted();
+    log.rows.prepend(...changes.map(drawEvent));
+    while (log.rows.childElementCount > shownMax) {
+      log.rows.lastChild.remove();
+    }
 
-      const now = Math.floor(performance.now() / 1_000);
-      [second, count] = [now, now === second ? count + events.length : events.length];
-      list.hidden = list.hidden && events.length === 0;
-      rows.prepend(...events.slice(-rateMax).reverse().map(drawEvent));
-      last = Number(events.at(-1)?.kv.mod_revision ?? last);
-      if (count > rateMax) {
-        rows.prepend(make('tr', null, make('td', { colspan: 5, class: 'muted' }, `More than ${rateMax} changes per second: some after revision ${last} are not shown.`)));
-        enough.abort();
-      }
+    const gap = describeGap(log.revision, revision, cut, compacted >= (first || from) ? compacted : 0);
+    if (gap !== null) {
+      const mark = make('tr', null, make('td', { colspan: headings.length, class: 'muted' }, gap));
+      log.rows.insertBefore(mark, log.rows.children[changes.length] ?? null);
+    }
 
-      while (rows.childElementCount > shownMax) {
-        rows.lastChild.remove();
-      }
-    }, AbortSignal.any([ended, enough.signal]));
-    await rest(1_000, ended);
+    list.hidden = log.rows.childElementCount === 0;
+    setText(said, 'Waiting for changes. The newest appear first.');
+    log.revision = revision;
+    return revision;
   }
 }
 
-function drawEvent({ type, kv }) {
-  const row = rowOf(kv);
-  const [what, look] = type === 'DELETE' ? ['deleted', 'bad'] : row.version === 1 ? ['created', 'good'] : ['changed', ''];
+/** Says which changes after the previous read are missing; null if there are none. */
+function describeGap(previous, revision, cut, compacted) {
+  if (cut > 0) {
+    return `There were too many changes to show: some of revisions ${previous + 1} to ${cut} are missing.`;
+  }
+
+  if (compacted > 0) {
+    return `The history was compacted: changes of revisions ${previous + 1} to ${compacted} may be missing.`;
+  }
+
+  return revision < previous ? `The cluster went back from revision ${previous} to ${revision}.` : null;
+}
+
+function drawEvent(row) {
+  const link = `#/keys?${new URLSearchParams([toParameter('key', row.key)])}`;
+  const size = row.value.length > valueMax && ` … ${showBytes(row.value.length)}`;
   return tableRow(headings, [
-    new Date().toLocaleTimeString(),
+    row.time?.toLocaleTimeString(),
     row.modRevision,
-    make('span', { class: `badge ${look}` }, what),
-    make('a', { href: `#/keys?${new URLSearchParams([toParameter('key', row.key)])}` }, labelled(row.key)),
-    make('span', { class: 'muted' }, labelled(row.value.slice(0, valueMax)), row.value.length > valueMax && ` … ${showBytes(row.value.length)}`),
+    drawKind(row),
+    make('a', { href: link }, labelled(row.key)),
+    make('span', { class: 'muted' }, labelled(row.value.slice(0, valueMax)), size),
   ]);
+}
+
+function drawKind({ isDeleted, version }) {
+  if (isDeleted) {
+    return make('span', { class: 'badge bad' }, 'deleted');
+  }
+
+  return version === 1
+    ? make('span', { class: 'badge good' }, 'created')
+    : make('span', { class: 'badge' }, 'changed');
 }
