@@ -128,7 +128,8 @@ internal sealed class ConsoleHttp(
     private Task ServeClusterAsync(HttpContext context) => ServeAllowedAsync(context, AccessRule.User, () =>
     {
         _ = long.TryParse(context.Request.Query["since"], NumberStyles.None, CultureInfo.InvariantCulture, out var since);
-        return AnswerAsync(context, cluster.Read(since), ConsoleJson.Default.ClusterView);
+        var view = cluster.Read(since) with { HasUsers = store.State.Auth.IsEnabled };
+        return AnswerAsync(context, view, ConsoleJson.Default.ClusterView);
     });
 
     /// <summary>Serves POST api/leader?member=ID, with the same permission as the API.</summary>

@@ -38,7 +38,11 @@ internal sealed record ClusterView(
     string SpaceAdvice,
     IReadOnlyList<AlarmView> Alarms,
     IReadOnlyList<MemberView> Members,
-    BackupView? Backup);
+    BackupView? Backup)
+{
+    /// <summary>True if users must log in.</summary>
+    public bool HasUsers { get; init; }
+}
 
 /// <param name="Age">Seconds since the latest restorable point; null if none is known.</param>
 /// <param name="IsLate">True if the backup is further behind than a few failed uploads explain.</param>

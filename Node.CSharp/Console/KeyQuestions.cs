@@ -141,7 +141,7 @@ internal sealed class KeyQuestions(
         return parts;
     }
 
-    /// <summary>Finds the keys that contain a text, ignoring the case of ASCII letters.</summary>
+    /// <summary>Finds the keys that contain a text, ignoring case.</summary>
     private async ValueTask<FolderAnswer> SearchAsync(SearchQuestion question, Caller caller, CallToken token)
     {
         using var memory = question.InValues ? await loader.BeginStreamAsync(ResponseLoader.ScanBytes, recipient: null, token) : null;
@@ -216,8 +216,7 @@ internal sealed class KeyQuestions(
         return new ChangesAnswer(changes, Next: null, NextChange: 0);
     }
 
-    /// <summary>Finds the leases with a key that contains a text, ignoring the case of ASCII
-    /// letters.</summary>
+    /// <summary>Finds the leases with a key that contains a text, ignoring case.</summary>
     private LeasesAnswer Leases(SearchQuestion question, Caller caller)
     {
         var state = store.State;

@@ -159,7 +159,7 @@ function refusal({ code, grpc_code: grpcCode, message, error }, token) {
   const endsLogin = ['etcdserver: user name is empty', 'etcdserver: revision of auth store is old'];
   if ((refused.code === unauthenticated || endsLogin.includes(refused.message))
     && token === sessionStorage.getItem(tokenKey)) {
-    const detail = { name: user(), hadDomainLogin: principal() !== null };
+    const detail = { name: user(), hadDomainLogin: principal() !== null, reason: refused.message };
     signOut();
     dispatchEvent(new CustomEvent('signedout', { detail }));
   }

@@ -40,6 +40,12 @@ let shown = new AbortController();
 /** Opens the page again once the node responds, if it could not be shown. */
 let retry = null;
 
+/** Whether authentication was enabled when the page was opened. */
+let hadUsers = null;
+
+/** Why the last login has ended; null if the user has signed out. */
+let endReason = null;
+
 /** Parses the URL: #/keys?prefix=a → ['keys', URLSearchParams]. */
 function address() {
   const [name, query] = location.hash.replace(/^#\//, '').split('?');
@@ -49,7 +55,7 @@ function address() {
 async function route() {
   shown.abort();
   shown = new AbortController();
-  retry = null;
+  [retry, hadUsers] = [null, settings.hasUsers];
   const { signal } = shown;
   const [name, parameters] = address();
   fill(navigation, Object.entries(pages).map(([page, title]) =>
@@ -120,12 +126,21 @@ function showFrame() {
   redraw(state, [text, grade, view && ownName(view)], () => [
     make('b', { title: view && ownName(view) }, view ? ownName(view) : location.host), make('i', { class: `light ${grade}` }), make('span', { class: 'muted' }, text)]);
   redraw(account, [user(), principal(), mayWrite()], () => [
-    !mayWrite() && (!settings.hasUsers || user() !== null) && make('span', { class: 'badge' }, 'Read-only'),
+    !mayWrite() && (!settings.hasUsers || user() !== null)
+      && make('button', { class: 'badge', onclick: explainReadOnly }, 'Read-only'),
     user() !== null && [
       make('span', { class: 'muted', title: principal() }, user()), make('button', { onclick: leave }, 'Sign out'),
     ],
   ]);
   showSilence();
+}
+
+function explainReadOnly() {
+  openDialog('Read-only', [
+    make('p', null, 'This cluster has no users, so the console makes no changes by default.'),
+    make('p', null, 'To make changes here, start the node with ', make('code', null, '--console=write'),
+      ', or enable authentication with kvctl or PowerShell and then sign in.'),
+  ], close => make('button', { onclick: close }, 'Close'), shown.signal);
 }
 
 /** Reports an outage, or that the page is no longer live. Dialogs cover the page, so the report appears inside an open one. */
@@ -185,7 +200,7 @@ function redraw(element, key, draw) {
 
 function leave() {
   if (mayDiscard(document)) {
-    lastUser = null;
+    [lastUser, endReason] = [null, null];
     signOut();
     route();
   }
@@ -250,6 +265,7 @@ function showSignIn() {
   fill(content, make('div', { class: 'sign-in card' },
     make('h1', null, 'Sign in'),
     make('p', { class: 'muted' }, 'Authentication is enabled on this cluster. Your permissions determine what you can see and change.'),
+    endReason && make('p', { class: 'notice warn', role: 'status' }, endReason),
     signInForm(lastUser, route)));
   content.querySelector(lastUser ? '#user-password' : '#user-name').focus();
 }
@@ -258,7 +274,7 @@ function showSignIn() {
 function signInOverForm() {
   const form = topDialog();
   const dialog = openDialog('Sign in again', [
-    make('p', null, 'Your session has ended. The text that you have typed is kept.'),
+    make('p', null, `${endReason ?? 'You must sign in.'} The text that you have typed is kept.`),
     signInForm(lastUser, () => {
       dialog.close();
       showFrame();
@@ -267,6 +283,12 @@ function signInOverForm() {
   dialog.classList.add('sign-in');
   dialog.querySelector('#user-password').focus();
   form.addEventListener('close', () => route());
+}
+
+function explainEnd(message) {
+  return message.includes('revision of auth store is old')
+    ? 'Your session has ended, because users or roles have changed.'
+    : 'Your session has ended: it has expired, the member has restarted, or your account has changed.';
 }
 
 function topDialog() {
@@ -320,6 +342,7 @@ document.querySelector('.skip').addEventListener('click', event => {
 });
 addEventListener('signedout', async ({ detail }) => {
   lastUser = detail.name ?? lastUser;
+  endReason = detail.name === null ? endReason : explainEnd(detail.reason);
   const isRenewed = detail.hadDomainLogin && await renewDomainLogin(detail.name);
   await loadSettings().catch(() => {});
   if (!hasUnsaved()) {
@@ -331,6 +354,12 @@ addEventListener('signedout', async ({ detail }) => {
   }
 });
 addEventListener('cluster', () => {
+  // Someone else has disabled authentication. Enabling it ends the session by itself.
+  if (hadUsers && !settings.hasUsers && !hasUnsaved()) {
+    signOut();
+    route();
+  }
+
   showFrame();
   if (cluster.isLive && retry) {
     const again = retry;

@@ -63,6 +63,9 @@ export async function readCluster() {
       const view = await get(`console/api/cluster?since=${cluster.since()}`, undefined, patienceMs);
       view.members.sort((one, other) => byName.compare(one.name, other.name));
       [cluster.view, cluster.isCurrent, settings.outage] = [view, true, view.outage];
+      if (view.hasUsers !== settings.hasUsers) {
+        await loadSettings(undefined, patienceMs);
+      }
     } else {
       // Without a user, only the settings are available.
       cluster.isCurrent = false;

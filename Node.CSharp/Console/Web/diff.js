@@ -1,7 +1,7 @@
 // Shows the lines that differ between two values.
 
 import { fromText, labelled, utf8 } from './bytes.js';
-import { make } from './dom.js';
+import { make, showCount } from './dom.js';
 import { formatJson } from './value.js';
 
 /** Number of unchanged lines around each change. */
@@ -23,9 +23,12 @@ export function showChanges(before, after) {
   const formatted = texts.map(formatJson);
   const lines = (formatted.includes(null) || formatted[0] === formatted[1] ? texts : formatted).map(text => text.split(/\r\n|\r|\n/));
   const changes = compareLines(...lines);
+  const shown = withContext(changes);
+  const rest = shown.slice(shownMax).filter(({ sign }) => '+-'.includes(sign)).length;
   return make('div', { class: 'diff', tabindex: 0, role: 'region', 'aria-label': 'Changes' },
     changes.every(({ sign }) => sign === ' ') && make('p', { class: 'muted' }, 'Only line endings or white space differ.'),
-    withContext(changes).slice(0, shownMax).map(({ sign, text }) =>
+    rest > 0 && make('p', { class: 'muted' }, `The last ${showCount(rest, 'changed line')} cannot be shown.`),
+    shown.slice(0, shownMax).map(({ sign, text }) =>
       make('div', { class: { '+': 'added', '-': 'removed', '…': 'muted' }[sign] }, `${sign} `, labelled(fromText(text)))));
 }
 

@@ -30,7 +30,7 @@ export async function changeMember(action, request, removed = null) {
   }
 
   try {
-    await call(`/v3/cluster/member/${action}`, request);
+    return await call(`/v3/cluster/member/${action}`, request);
   } catch (error) {
     const reason = explainRefusal(error, removed);
     throw reason ? new Error(`${reason} (${error.message})`) : error;

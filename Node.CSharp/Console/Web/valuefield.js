@@ -2,6 +2,7 @@
 
 import { fromArray, fromText, utf8 } from './bytes.js';
 import { make, setText } from './dom.js';
+import { lineOfJsonError } from './jsonline.js';
 import { formatJson, jsonError } from './value.js';
 import { checkYaml, looksLikeYaml } from './yaml.js';
 
@@ -96,9 +97,13 @@ export function valueField(before, name) {
 
   function problem() {
     const error = form.value === 'Text' && (wasJson || /^\s*\{/.test(text.value)) ? jsonError(text.value) : null;
-    return error ? `${wasJson ? 'The value was valid JSON, and no longer is' : 'This is not valid JSON'}: ${error}`
-      : mustBeYaml() && isYaml() && checked.text === text.value && checked.problem ? `This is not valid YAML. Line ${checked.line}: ${checked.problem}`
-      : null;
+    if (error) {
+      const verdict = wasJson ? 'The value was valid JSON, and no longer is' : 'This is not valid JSON';
+      return `${verdict}. Line ${lineOfJsonError(text.value)}: ${error.replace(/ at position .*/s, '')}`;
+    }
+
+    const isInvalid = mustBeYaml() && isYaml() && checked.text === text.value && checked.problem;
+    return isInvalid ? `This is not valid YAML. Line ${checked.line}: ${checked.problem}` : null;
   }
 
   /** Checks the text. Returns null if it is not YAML. */

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
 using Harness;
 using Microsoft.Playwright;
 using Xunit;
@@ -178,7 +179,9 @@ public sealed class ChangeTests(Store store) : IClassFixture<Store>
         await Expect(page.GetByRole(AriaRole.Button, new() { Name = "Add", Exact = true })).ToBeDisabledAsync();
         await page.GetByLabel("Peer URL").FillAsync("http://127.0.0.1:1");
         await page.GetByRole(AriaRole.Button, new() { Name = "Add", Exact = true }).ClickAsync();
-        await Expect(page.GetByText("Member added. Start it with --initial-cluster-state existing.")).ToBeVisibleAsync();
+        await Expect(page.GetByRole(AriaRole.Region, new() { Name = "Command to start the member" }))
+            .ToContainTextAsync(new Regex("--name=(.+) .*--initial-cluster=.*\\1=http://127.0.0.1:1"));
+        await page.DialogButton("Close").ClickAsync();
         var row = page.GetByRole(AriaRole.Row).Filter(new() { HasText = "not started yet" });
         await row.ChooseAsync("Remove");
         await page.GetByRole(AriaRole.Dialog).GetByRole(AriaRole.Button, new() { Name = "Remove" }).ClickAsync();

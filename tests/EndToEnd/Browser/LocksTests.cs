@@ -13,7 +13,7 @@ public sealed class LocksTests(Store store) : IClassFixture<Store>
     [Fact]
     public Task It_shows_holder_age_and_queue_and_a_release_lets_the_next_client_in() => Chromium.VisitAsync(store.Page("locks?prefix=election/"), async page =>
     {
-        await Expect(page.GetByText("No locks are held")).ToBeVisibleAsync();
+        await Expect(page.GetByText("No lock or election has a name")).ToBeVisibleAsync();
         await CampaignAsync("election/a", await GrantAsync(2), "anna");
         await store.CallAsync("/v3/kv/put", new() { ["key"] = JsonClient.Base64("address"), ["value"] = JsonClient.Base64("here"), ["lease"] = "2" });
         var waiting = CampaignAsync("election/a", await GrantAsync(1), "<i>bob");

@@ -155,6 +155,21 @@ public sealed class TeamTests(Team team) : IClassFixture<Team>
                     .ToHaveTextAsync(["app/6", "web/5", .. Enumerable.Reverse(keys)]);
             });
 
+    [Fact]
+    public Task A_login_that_the_cluster_no_longer_accepts_leads_to_the_sign_in_page_with_the_reason() =>
+        team.VisitAsync(
+            "anna",
+            1,
+            "keys",
+            async page =>
+            {
+                await team.CallAsync("auth/user/changepw", new { name = "anna", password = "secret" });
+                await Expect(page.Locator(".sign-in")).ToContainTextAsync("Your session has ended");
+                await team.WhenAppliedAsync();
+            },
+            "status of 400",
+            "status of 401");
+
     private static async Task EditAsync(IPage page, string text)
     {
         await page.GetByRole(AriaRole.Button, new() { Name = "Edit" }).ClickAsync();

@@ -43,7 +43,7 @@ export async function show(element, parameters, signal) {
   const found = make('div', { hidden: true }, locks, electionsPart, more,
     make('p', { class: 'hint muted' }, 'A client keeps its place for the time left, and a running client keeps extending that time. ',
       'The age counts from the client’s request, so it includes the time in the queue.'));
-  const empty = make('div', { class: 'card', hidden: true }, emptyState('No locks are held, and no elections have a leader.'));
+  const empty = make('div', { class: 'card', hidden: true }, emptyState(''));
   fill(element, make('div', { class: 'find' }, make('label', { for: 'prefix' }, 'Names that begin with'), search), said, found, empty);
   await read();
   waitForRights(signal).then(loaded => {
@@ -77,6 +77,9 @@ export async function show(element, parameters, signal) {
     const electionCount = queues.filter(queue => queue.isElection).length;
     setText(said, [showCount(queues.length - electionCount, 'lock'), showCount(electionCount, 'election')].filter(Boolean).join(' and ')
       + (answer.isWhole ? '' : ' (incomplete: there are too many leases to search all of them)'));
+    setText(empty.querySelector('p'), prefix === ''
+      ? 'No locks are held, and no elections have a leader.'
+      : `No lock or election has a name that begins with “${label(prefix)}”.`);
     [found.hidden, empty.hidden] = [queues.length === 0, queues.length > 0 || !answer.isWhole];
     draw();
     readTimes();
@@ -148,12 +151,14 @@ export async function show(element, parameters, signal) {
 
   function release(name, holder) {
     const { key, createRevision } = holder;
-    const { clients, isElection } = queues.find(queue => queue.name === name);
+    const { clients, blockers, isElection } = queues.find(queue => queue.name === name);
     const next = clients.find(client => !client.isHolder);
+    const blocker = next && blockers.find(one => one.createRevision < next.createRevision);
     return proposeChange(isElection ? 'Release a leadership' : 'Release a lock', {
       what: () => [
         `This takes “${label(name)}” away from ${describe(holder)}, if that client still holds it. `,
-        next && `Next in the queue is ${describe(next)}. `,
+        next && !blocker && `Next in the queue is ${describe(next)}. `,
+        blocker && `Nobody takes over while the key “${label(atob(blocker.key))}” blocks the queue. `,
         make('strong', null, isElection
           ? 'The leader may not notice, and may keep working while another client leads.'
           : 'The holder may not notice, and may keep working while another client has the lock.'),

@@ -1,12 +1,13 @@
 // Manages the cluster: members, leadership, history and backup.
 
-import { call, stream } from '../api.js';
+import { call, mayWrite, stream } from '../api.js';
 import { fromText, toArray } from '../bytes.js';
 import { proposeChange } from '../change.js';
 import { cluster, readCluster } from '../cluster.js';
 import { kvctl, powershellText, shellWord } from '../commands.js';
 import { copyButton, fill, make, menu, notify, setText, showBytes, table, updateTable } from '../dom.js';
 import { statusCells, statusHeadings } from '../health.js';
+import { showStartFlags } from '../memberflags.js';
 import { changeMember, previewRemoval } from '../quorum.js';
 import { waitForRights } from '../rights.js';
 import { save } from '../value.js';
@@ -17,18 +18,20 @@ export const title = 'Members';
 const partsPerBlob = 64;
 
 export async function show(element, parameters, signal) {
-  let isRoot = false;
+  /** Null until the permissions are known, which needs a quorum. */
+  let isRoot = null;
   const said = make('span', { class: 'muted' });
-  const head = make('div', { class: 'head' }, said);
+  const snapshot = make('button', { hidden: true, onclick: () => act(download()) }, 'Download a snapshot');
+  const head = make('div', { class: 'head' }, said, snapshot);
   const list = table('Members', ['Member', ...statusHeadings, 'Leader priority', 'URLs', 'Actions'], []);
   const act = change => change.then(isDone => isDone && readCluster()).catch(error => signal.aborted || notify(error.message, true));
   fill(element, head, list);
   addEventListener('cluster', draw, { signal });
   draw();
   ({ isRoot } = await waitForRights(signal));
+  draw();
   if (isRoot) {
     head.append(
-      make('button', { onclick: () => act(download()) }, 'Download a snapshot'),
       menu('More', [['Compact the history …', () => act(compact())]]),
       make('button', { class: 'primary', onclick: () => act(add()) }, 'Add a member'));
   }
@@ -37,6 +40,8 @@ export async function show(element, parameters, signal) {
 
   function draw() {
     const { view } = cluster;
+    // A member serves a snapshot without a quorum, and then checks the permission itself.
+    snapshot.hidden = !(isRoot ?? (mayWrite() && Boolean(view?.outage)));
     if (view === null) {
       return;
     }
@@ -81,8 +86,9 @@ export async function show(element, parameters, signal) {
         kvctl: kvctl(`member add NAME --peer-urls=${shellWord(fromText(address()))}${isVoter.checked ? '' : ' --learner'}`),
         powershell: `Add-KvMember ${powershellText(fromText(address()))}${isVoter.checked ? '' : ' -Learner'}`,
       }),
-      act: () => changeMember('add', { peerURLs: [url.value], isLearner: !isVoter.checked }),
-      done: 'Member added. Start it with --initial-cluster-state existing.',
+      act: async () =>
+        showStartFlags(await changeMember('add', { peerURLs: [url.value], isLearner: !isVoter.checked })),
+      done: 'Member added.',
       button: 'Add',
     }, signal);
   }
@@ -112,8 +118,15 @@ export async function show(element, parameters, signal) {
 
   function lead({ id, name }) {
     const leader = cluster.view.members.find(member => member.id === cluster.view.leader);
+    const priorityOf = member => member.figures?.leaderPriority ?? 0;
+    const voters = cluster.view.members.filter(member => !member.isLearner);
+    const own = priorityOf(voters.find(member => member.id === id));
+    const preferred = voters.filter(member => priorityOf(member) > own).map(member => member.name);
     return proposeChange('Make a member the leader', {
-      what: () => `This makes ${name} the leader${leader ? ` instead of ${leader.name}` : ''}. Writes pause briefly.`,
+      what: () => `This makes ${name} the leader${leader ? ` instead of ${leader.name}` : ''}. `
+        + 'Writes pause briefly.'
+        + (preferred.length === 0 ? '' : ' After 5 minutes, the leadership moves to a member with a higher '
+          + `leader priority: ${preferred.join(', ')}.`),
       lines: () => ({
         kvctl: kvctl(`move-leader ${id}`, leader?.clientUrls[0]),
         powershell: `Move-KvLeader -Id ${decimal(id)}`,
