@@ -41,7 +41,9 @@ public sealed class SimulationTests(ITestOutputHelper output)
         Assert.True(
             total.Elections > 80 && total.Starts > 300 && total.Ends > 150 && total.Operations > 5_000 && total.Snapshots > 20
             && total.WatchEvents > 1_000 && total.CountOf("handovers by priority") > 0
-            && total.CountOf("compactions with a wrong clock") > 10,
+            && total.CountOf("compactions with a wrong clock") > 10
+            && total.CountOf("large changes") > 0 && total.CountOf("repeated changes") > 20
+            && total.CountOf("lists of changes") > 100,
             total.ToString());
     }
 

@@ -193,6 +193,8 @@ internal sealed record SwarmOptions
 
     public int Lockers { get; init; }
 
+    public int Changers { get; init; }
+
     public int Keys { get; init; } = 5;
 
     public int ValueBytes { get; init; } = 16;
@@ -419,6 +421,7 @@ internal sealed record SwarmOptions
             LostDiskPermille = Sometimes(25, 5, 50),
             LargeValueBytes = chance.Pick([1, 1, 20, 1_000]),
             HangPermille = Sometimes(25, 1, 15),
+            Changers = Sometimes(50, 1, 2),
         };
     }
 }

@@ -1,6 +1,7 @@
 using System.Text;
 using Kv.Core.Apply;
 using Kv.Core.Auth;
+using Kv.Core.Changes;
 using Kv.Core.Mvcc;
 using Kv.Core.V2;
 
@@ -24,6 +25,8 @@ internal static class SampleCommands
         yield return Put("leased/2", "two", 11);
         yield return Command.NewDeleteRange(new DeleteRequest(Bytes("a"), default) { PreviousWanted = true });
         yield return Command.NewTxn(Transaction());
+        yield return Command.EnableChanges;
+        yield return Command.NewChange(Change());
         yield return Command.NewLeaseCheckpoint([7, -9], [31, 77]);
         yield return Command.NewLeaseExpire([11, 12]);
         yield return Command.NewLeaseRevoke(-9);
@@ -76,6 +79,18 @@ internal static class SampleCommands
             [compare],
             [Operation.NewPut(new PutRequest(Bytes("t"), Bytes("1"), 0)), Operation.NewTxn(nested)],
             [Operation.NewPut(new PutRequest(Bytes("t"), default, 0) { IgnoreValue = true, IgnoreLease = true, PreviousWanted = true })]);
+    }
+
+    private static ChangeRequest Change()
+    {
+        var txn = new TxnRequest(
+            [new Compare(CompareResult.Less, CompareTarget.Mod, Bytes("c"), Bytes("d"), 9, default)],
+            [
+                Operation.NewPut(new PutRequest(Bytes("c"), Bytes("1"), 0)),
+                Operation.NewDelete(new DeleteRequest(Bytes("d"), Bytes("e"))),
+            ],
+            [Operation.NewRange(new RangeRequest(Bytes("c"), default))]);
+        return new(txn, [new KeyCount(Bytes("c"), Bytes("d"), 0)], Guid.AllBitsSet, afterRevision: 1);
     }
 
     private static AuthChange[] AuthChanges() =>

@@ -48,6 +48,10 @@ public sealed class EtcdClusterTests : IDisposable
             },
             "all have the same data");
         await EtcdCtl.RunAsync(_own.ClientUrl, "--user=root:r", "auth", "disable");
+        using var changes = new ChangeClient(_own.ClientUrl);
+        var change = ChangeClient.Puts("large/", count: 200, "v");
+        Assert.EndsWith("has etcd members", (string?)(await changes.TryApplyAsync(change)).Body["message"]);
+        Assert.Equal("", Assert.Single(await changes.ListAsync("a2")).User);
         foreach (var etcd in _etcds)
         {
             await Membership.RemoveAsync(_own.ClientUrl, etcd);
@@ -55,6 +59,9 @@ public sealed class EtcdClusterTests : IDisposable
         }
 
         Assert.Equal("a1\nwritten\na2\nwritten\n", await EtcdCtl.RunAsync(_own.ClientUrl, "get", "--prefix", "a"));
+        await changes.ApplyAsync(change, "after the takeover");
+        var listed = await changes.ListAsync(ChangeClient.KeyOf("large/", 0));
+        Assert.Equal("after the takeover", Assert.Single(listed).Comment);
     }
 
     [Fact]

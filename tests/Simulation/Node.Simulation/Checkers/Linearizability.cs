@@ -1,5 +1,6 @@
 using Google.Protobuf;
 using Kv.Node.Protos;
+using Kv.Node.Protos.Changes;
 using Kv.Node.Storage.Values;
 using Kv.Simulation.Network;
 using Kv.Simulation.Workload;
@@ -43,6 +44,10 @@ internal sealed class Linearizability(Ledger ledger, IReadOnlyList<Operation> op
                 break;
             case (TxnRequest txn, TxnResponse answer):
                 ExplainTxn(operation, txn, answer);
+                break;
+            case (ApplyRequest change, TxnResponse { Succeeded: true } answer):
+                PutRequest[] puts = [.. change.Txn.Success.Select(op => op.RequestPut)];
+                Demand(operation, answer.Header.Revision, puts);
                 break;
             case (RangeRequest range, RangeResponse answer):
                 ExplainRange(operation, range, answer);
@@ -209,6 +214,7 @@ internal sealed class Linearizability(Ledger ledger, IReadOnlyList<Operation> op
     {
         PutRequest put => [put.Value.ToStringUtf8()],
         TxnRequest txn => txn.Success.Where(op => op.RequestPut is not null).Select(op => op.RequestPut.Value.ToStringUtf8()),
+        ApplyRequest change => ValuesOf(change.Txn),
         _ => [],
     };
 
@@ -217,7 +223,7 @@ internal sealed class Linearizability(Ledger ledger, IReadOnlyList<Operation> op
 
     private static bool IsChange(Operation operation) => operation.Request switch
     {
-        PutRequest => true,
+        PutRequest or ApplyRequest => true,
         DeleteRangeRequest => ((DeleteRangeResponse)operation.Response!).Deleted > 0,
         TxnRequest => ((TxnResponse)operation.Response!).Responses.Any(
             op => op.ResponsePut is not null || op.ResponseDeleteRange is { Deleted: > 0 }),

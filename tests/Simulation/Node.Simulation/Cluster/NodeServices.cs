@@ -1,3 +1,4 @@
+using Kv.Node.Api.Changes;
 using Kv.Node.Api.Grpc;
 using Kv.Node.Api.Kv;
 using Kv.Node.Api.Lease;
@@ -18,6 +19,8 @@ internal sealed class NodeServices
         Headers = new ResponseHeaders(engine.Store, engine.Context, engine.Leadership);
         var loader = Loader = ResponseLoader.Of(engine.Context, engine.Store, host.Clock);
         Kv = new KvCalls(engine.Store, engine.Context, Headers, loader, options);
+        Changes = new ChangeCalls(
+            engine.Store, engine.Context, engine.ChangeSupport, Headers, loader, engine.RevisionTimes);
         Leases = new LeaseCalls(engine.Store, engine.Leases, Headers);
         WatchSettings = WatchSettings.Of(options) with
         {
@@ -42,6 +45,8 @@ internal sealed class NodeServices
     public ResponseLoader Loader { get; }
 
     public KvCalls Kv { get; }
+
+    public ChangeCalls Changes { get; }
 
     public LeaseCalls Leases { get; }
 

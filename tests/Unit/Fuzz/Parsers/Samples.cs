@@ -25,7 +25,8 @@ internal static class Samples
     public static StoreState Apply(StoreState state, params Command[] commands) => StoreMachine.Apply(
         state,
         [.. commands.Select((command, i) => new Entry(
-            state.AppliedIndex + (ulong)i + 1, 1, EntryKind.Normal, CommandCodec.Encode(1, command, Caller.Node)))],
+            state.AppliedIndex + (ulong)i + 1, 1, EntryKind.Normal,
+            CommandCodec.Encode(1, command, Caller.Node.WithComment("why"), time: 1 + i)))],
         []);
 
     /// <summary>Creates the next entry after a state.</summary>
