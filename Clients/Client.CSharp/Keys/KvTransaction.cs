@@ -88,7 +88,7 @@ public sealed class KvTransaction
 
         var call = new Call(stop) { Comment = _comment };
         var sending = IsLargeChange(request)
-            ? ChangeCall.SendAsync(client, new() { Txn = request }, call)
+            ? new ChangeCall(client).SendAsync(new() { Txn = request }, call)
             : client.SendAsync(request, call);
         var response = await sending.ConfigureAwait(false);
         var reads = response.Responses.Take(response.Succeeded ? counts.Then : counts.Else)

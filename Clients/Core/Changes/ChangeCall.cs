@@ -2,9 +2,10 @@ using Kv.Client.Core.Messages;
 
 namespace Kv.Client.Core;
 
-/// <summary>Sends one atomic change. With an id, it can be repeated until its outcome is known. A cluster
-/// with members of etcd or of the previous release gets an ordinary transaction instead.</summary>
-internal static class ChangeCall
+/// <summary>Sends the atomic changes of one command. With an id, a change can be repeated until its outcome
+/// is known. A cluster with members of etcd or of the previous release gets an ordinary transaction
+/// instead.</summary>
+internal sealed class ChangeCall(ClusterClient client)
 {
     /// <summary>What a transaction of etcd takes by default.</summary>
     public const int OperationsDefault = 128;
@@ -15,15 +16,17 @@ internal static class ChangeCall
     /// <summary>The approximate size of an operation and its condition, without the key.</summary>
     private const int OperationBytes = 100;
 
+    private bool _lacksService;
+
     /// <summary>Whether an error says that the cluster lacks the service. etcd's gateway reports an unknown
     /// path.</summary>
     public static bool IsUnsupported(Exception problem) =>
         problem.IsRefusal(RpcCode.Unimplemented) || problem.IsRefusal(RpcCode.NotFound);
 
     /// <summary>Returns a response that has results only if a condition has failed.</summary>
-    public static async Task<TxnResponse> SendAsync(ClusterClient client, ApplyRequest request, Call call)
+    public async Task<TxnResponse> SendAsync(ApplyRequest request, Call call)
     {
-        var before = await ProbeAsync(client, call).ConfigureAwait(false);
+        var before = _lacksService ? null : await ProbeAsync(call).ConfigureAwait(false);
         var bytes = (request.Txn.CountWrittenBytes() ?? 0) + (OperationBytes * request.Txn.Success.Length);
         var time = new Deadline(client.Runtime, call.Timeout ?? client.Options.Timeout).Limit;
         if (time != Durations.Forever)
@@ -33,7 +36,8 @@ internal static class ChangeCall
 
         if (before is null)
         {
-            return await SendTransactionAsync(client, request, call).ConfigureAwait(false);
+            _lacksService = true;
+            return await SendTransactionAsync(request, call).ConfigureAwait(false);
         }
 
         request = request with { Id = NewId(client.Runtime), AfterRevision = before.Revision };
@@ -68,7 +72,7 @@ internal static class ChangeCall
 
     /// <summary>Returns null if the cluster lacks the service. Such a member may close the connection at a
     /// large request, which would look like a lost response.</summary>
-    private static async Task<ResponseHeader?> ProbeAsync(ClusterClient client, Call call)
+    private async Task<ResponseHeader?> ProbeAsync(Call call)
     {
         try
         {
@@ -81,8 +85,7 @@ internal static class ChangeCall
         }
     }
 
-    private static async Task<TxnResponse> SendTransactionAsync(
-        ClusterClient client, ApplyRequest request, Call call)
+    private async Task<TxnResponse> SendTransactionAsync(ApplyRequest request, Call call)
     {
         var transaction = request.Txn;
         if (request.CheckOnly)

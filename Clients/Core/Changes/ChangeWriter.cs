@@ -12,6 +12,8 @@ internal sealed class ChangeWriter(ClusterClient client, bool maySplit)
     private const int AttemptsMax = 5;
     private const int NamedMax = 10;
 
+    private readonly ChangeCall _changes = new(client);
+
     public WriteGuard Guard { get; init; } = static (request, send) => send(request);
 
     /// <summary>The number of keys that have been written or deleted.</summary>
@@ -138,7 +140,7 @@ internal sealed class ChangeWriter(ClusterClient client, bool maySplit)
         {
             KeyCount[] counts = change.Scope is { } scope ? [scope.Keys] : [];
             var request = new ApplyRequest { Txn = guarded, Counts = counts, CheckOnly = checksOnly };
-            var response = await ChangeCall.SendAsync(client, request, call).ConfigureAwait(false);
+            var response = await _changes.SendAsync(request, call).ConfigureAwait(false);
             // A check evaluates no conditions, so the guard must not take its response for a lost lock.
             response.Succeeded |= checksOnly;
             return response;

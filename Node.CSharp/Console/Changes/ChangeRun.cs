@@ -120,7 +120,7 @@ internal sealed class ChangeRun : IDisposable
             Compare = guarded.ToTransaction().Compare,
             Success = [new() { DeleteRange = new() { Key = keys.Key, RangeEnd = keys.RangeEnd } }],
         };
-        var response = await ChangeCall.SendAsync(_client, new() { Txn = txn, Counts = [keys] }, _call);
+        var response = await new ChangeCall(_client).SendAsync(new() { Txn = txn, Counts = [keys] }, _call);
         return new(
             response.Succeeded ? null : "Keys in this folder have changed in the meantime.",
             _link.RecognizesRepeats);
