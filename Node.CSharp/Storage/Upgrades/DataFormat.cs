@@ -11,7 +11,7 @@ namespace Kv.Node.Storage.Upgrades;
 internal sealed class DataFormat(IDisk disk, NodeOptions options)
 {
     /// <summary>docs/compatibility.md has the table of formats.</summary>
-    public const int Current = 7;
+    public const int Current = 6;
 
     /// <summary>The steps in their order, each with the first format that no longer needs it. A step must be
     /// safe to repeat, because a crash can interrupt the upgrade, and formats 1 to 5 have no

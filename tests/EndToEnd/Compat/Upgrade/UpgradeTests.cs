@@ -16,7 +16,7 @@ public sealed class UpgradeTests : IDisposable
     public static TheoryData<string> Archives =>
         [.. Directory.GetFiles(Releases, "*.tar.gz").Select(path => Path.GetFileName(path)[..^".tar.gz".Length]).Order()];
 
-    /// <summary>Only archives from format 7 on have this file.</summary>
+    /// <summary>Only archives from format 6 on have this file.</summary>
     private string RecordsFile => Path.Combine(_directory, "records.txt");
 
     public void Dispose() => Directory.Delete(_directory, recursive: true);
