@@ -43,7 +43,10 @@ public sealed class PastKeyTests
         await CompactAsync(5);
         Assert.Equal(("6=three", "5=y"), (await HistoryAsync("a"), await HistoryAsync("b")));
         await CompactAsync(7);
-        Assert.Equal(("6=three", ""), (await HistoryAsync("a"), await HistoryAsync("ab")));
+
+        // Only Kv reports a deletion in the revision of the compaction.
+        var deletion = program is null ? "7=" : "";
+        Assert.Equal(("6=three", deletion), (await HistoryAsync("a"), await HistoryAsync("ab")));
 
         Task CompactAsync(int revision) =>
             KvCtl.RunAsync($"--endpoints={cluster.Endpoints}", "compaction", $"{revision}", "--physical");

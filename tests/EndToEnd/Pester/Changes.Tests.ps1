@@ -173,7 +173,7 @@ Describe 'The table of differences' {
 Describe 'The records of changes' {
     BeforeEach {
         $folder = "r$(Get-Revision)/"
-        Set-KvKey "${folder}a" 1 -Comment "first ä`nline"
+        Set-KvKey "${folder}a" 1 -Comment "first $([char] 228)`nline"
         Set-KvKey outside 1
         Sync-KvKey (New-Settings 'b=2', 'c=3') $folder -Delete -Comment second
     }
@@ -181,7 +181,7 @@ Describe 'The records of changes' {
     It 'list a folder newest first, without claims on locks' {
         Use-KvLock "${folder}deploy" { }
         $changes = Get-KvChange $folder
-        $changes.Comment | Should -Be second, "first ä`nline"
+        $changes.Comment | Should -Be second, "first $([char] 228)`nline"
         $changes[0].Keys | Should -Be "${folder}a", "${folder}b", "${folder}c"
         $changes[0].Changes[0].PreviousValue | Should -Be 1
         $changes[0].Time | Should -BeOfType datetime
@@ -191,7 +191,7 @@ Describe 'The records of changes' {
     It 'are in the history of a deleted key' {
         $history = Get-KvKeyHistory "${folder}a"
         $history.Type | Should -Be Put, Delete
-        $history.Comment | Should -Be "first ä`nline", second
+        $history.Comment | Should -Be "first $([char] 228)`nline", second
         $history | Out-String -Width 200 | Should -BeLike '*Comment*second*'
     }
 

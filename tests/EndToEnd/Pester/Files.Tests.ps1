@@ -81,7 +81,7 @@ more = { a.b = 1.10, c = [1, 2] }
         Import-Text .env.local "# c`r`nexport A=1 # one`r`nB='x # y'`r`nC=`"a\nb`"`r`nD = it's`r`nE=`r`nF=`"two`r`nlines`" # z`r`n" |
             Should-HaveKeys @{ A = '1'; B = 'x # y'; C = "a`nb"; D = "it's"; E = ''; F = "two`nlines" }
         Import-Text b.env 'G=$HOME/x' | Should-HaveKeys @{ G = '$HOME/x' }
-        $warnings | Should -BeLike "*b.env, line 1: *variables are not expanded."
+        $warnings | Should -BeLike "*b.env, line 1: *variables are not expanded; use single quotes."
     }
 
     It 'tables of <name>' -ForEach @(

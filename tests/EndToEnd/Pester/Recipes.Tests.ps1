@@ -41,7 +41,7 @@ AfterAll {
 Describe 'The recipes' {
     It 'are short, and the README shows one' {
         $recipes | Should -HaveCount 9
-        $recipes -notmatch 'Sync-KvKey' | ForEach-Object { $_.Split("`n").Count | Should -BeLessOrEqual 8 }
+        $recipes | ForEach-Object { $_.Split("`n").Count | Should -BeLessOrEqual 8 }
         Select-String Set-StrictMode ?.ps1 | Should -HaveCount 9
         (Get-Content -Raw "$PSScriptRoot/../../../README.md").Contains($recipes[3]) | Should -BeTrue
     }

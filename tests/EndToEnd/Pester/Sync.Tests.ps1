@@ -88,23 +88,23 @@ Describe 'Sync-KvKey' {
         Get-Text * | Should -Be $before
     }
 
-    It 'uses as few transactions as the server allows' {
+    It 'writes more than a transaction takes in one revision' {
         Set-Content $TestDrive/many.csv (@('key,value') + (1..300 | ForEach-Object { "$_,$_" }))
         Sync-KvKey $TestDrive/many.csv many/ 6> $null
         $rows = Get-KvKey many/ -Prefix
         $rows | Should -HaveCount 300
-        $rows | Group-Object ModRevision | ForEach-Object Count | Sort-Object | Should -Be 44, 128, 128
+        $rows | Group-Object ModRevision | ForEach-Object Count | Should -Be 300
         Set-Content $TestDrive/large.csv (@('key,value') + (1..5 | ForEach-Object { "$_," + 'x' * 700KB }))
         Sync-KvKey $TestDrive/large.csv large/ 6> $null
-        Get-KvKey large/ -Prefix -CountOnly | Should -Be 5
+        Get-KvKey large/ -Prefix | Group-Object ModRevision | ForEach-Object Count | Should -Be 5
     }
 
     It 'does not overwrite changes of other clients' {
         Set-Content $TestDrive/many.csv (@('key,value') + (100..299 | ForEach-Object { "$_,ours" }))
-        $write = { Sync-KvKey $TestDrive/many.csv many/ -PassThru 6> $null | ForEach-Object { if ($_.Key -eq 'many/100') { Set-KvKey many/250 theirs } } }
-        $write | Should -Throw -ErrorId 'KvConflict*' -ExpectedMessage "*the key 'many/250'*128 of 200 differences were written*"
-        Get-KvKey many/ -Prefix -CountOnly | Should -Be 129
-        (Get-KvKey many/250).Value | Should -Be 'theirs'
-        Sync-KvKey $TestDrive/many.csv many/ 6>&1 | Should -BeLike '*71 added, 1 changed, 0 removed.'
+        # The question is asked after the keys were read, and before they are written.
+        $write = { Sync-KvKey $TestDrive/many.csv many/ -Verbose 4>&1 | ForEach-Object { Set-KvKey many/250 theirs } }
+        $write | Should -Throw -ErrorId 'KvConflict*' -ExpectedMessage "*key 'many/250'*Nothing was written*"
+        (Get-KvKey many/ -Prefix).Value | Should -Be 'theirs'
+        Sync-KvKey $TestDrive/many.csv many/ 6>&1 | Should -BeLike '*199 added, 1 changed, 0 removed.'
     }
 }

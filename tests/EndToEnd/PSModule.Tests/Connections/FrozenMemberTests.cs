@@ -77,7 +77,7 @@ public sealed class FrozenMemberTests : IAsyncLifetime, IDisposable
 
         var result = await RunAsync("Set-KvKey a b");
 
-        Assert.Contains("belongs to another cluster", Assert.Single(result.Errors).ToString());
+        Assert.Contains("belongs to cluster", Assert.Single(result.Errors).ToString());
         Assert.DoesNotContain(_first.Requests, static request => request.Path == "/v3/kv/put");
     }
 
