@@ -30,10 +30,10 @@ public abstract class KvException : Exception, IFailed
     public ErrorCategory Category { get; }
 
     /// <summary>The status that the server returned; <see cref="KvStatusCode.Ok"/> if no server was involved.</summary>
-    public KvStatusCode Code { get; init; }
+    public KvStatusCode Code { get; internal set; }
 
     /// <summary>The contacted endpoint, if any.</summary>
-    public string? Endpoint { get; init; }
+    public string? Endpoint { get; internal set; }
 
     /// <summary>The recommended action for the user, if there is one.</summary>
     public string? RecommendedAction { get; internal set; }

@@ -9,75 +9,68 @@ namespace Kv.PowerShell.Errors;
 internal static class ServerError
 {
     /// <summary>Creates the exception for this status and message.</summary>
-    public static KvException ToException(KvStatusCode code, string message, string endpoint) => code switch
+    public static KvException ToException(KvStatusCode code, string message, string endpoint)
     {
-        KvStatusCode.Unavailable => Unavailable(message, endpoint),
-        KvStatusCode.DeadlineExceeded => new KvTimeoutException(message) { Code = code, Endpoint = endpoint },
-        KvStatusCode.Unauthenticated => AuthFailed(code, message, endpoint),
-        KvStatusCode.PermissionDenied => new KvAuthorizationException(
-            KvErrorId.PermissionDenied, ErrorCategory.PermissionDenied, message)
-        { Code = code, Endpoint = endpoint },
-        KvStatusCode.OutOfRange when Has(message, "compacted") => new KvRevisionException(
-            KvErrorId.RevisionCompacted, message)
-        { Endpoint = endpoint, RecommendedAction = "Read without -Revision, or at a newer revision." },
-        KvStatusCode.OutOfRange when Has(message, "future revision") => new KvRevisionException(
-            KvErrorId.RevisionFuture, message)
-        { Endpoint = endpoint },
-        KvStatusCode.NotFound when Has(message, "lease") => NotFound(KvErrorId.LeaseNotFound, message, endpoint),
-        KvStatusCode.NotFound when Has(message, "member") => NotFound(KvErrorId.MemberNotFound, message, endpoint),
-        _ when Has(message, "requested lease not found") => NotFound(KvErrorId.LeaseNotFound, message, endpoint),
-        _ when Has(message, "user name not found") => NotFound(KvErrorId.UserNotFound, message, endpoint),
-        _ when Has(message, "role name not found") => NotFound(KvErrorId.RoleNotFound, message, endpoint),
-        _ when Limit(code, message, endpoint) is { } limit => limit,
-        _ when IsAuthText(message) => AuthFailed(code, message, endpoint),
-        _ => new KvRequestException(CategoryOf(code, message), message) { Code = code, Endpoint = endpoint },
-    };
-
-    private static KvException Unavailable(string message, string endpoint)
-    {
-        if (Has(message, "unhealthy cluster"))
-        {
-            // The server refused the request, so nothing was changed, regardless of the code.
-            return new KvRequestException(ErrorCategory.ResourceUnavailable, message)
-            {
-                Code = KvStatusCode.Unavailable,
-                Endpoint = endpoint,
-                RecommendedAction = "All members must have been connected for a few seconds. Check them with Get-KvMember, then try again.",
-            };
-        }
-
-        if (Has(message, "disk is full"))
-        {
-            return new KvConnectionException(
-                KvErrorId.EndpointUnavailable, ErrorCategory.ResourceUnavailable, message)
-            {
-                Code = KvStatusCode.Unavailable,
-                Endpoint = endpoint,
-                RecommendedAction =
-                    "Connect with the addresses of all members, and free space on this member's disk.",
-            };
-        }
-
-        if (Has(message, "timed out"))
-        {
-            return new KvTimeoutException(message) { Code = KvStatusCode.Unavailable, Endpoint = endpoint };
-        }
-
-        return Has(message, "no leader") || Has(message, "leader changed")
-            ? new KvConnectionException(KvErrorId.NoLeader, ErrorCategory.ResourceUnavailable, message)
-            {
-                Code = KvStatusCode.Unavailable,
-                Endpoint = endpoint,
-                RecommendedAction = "Wait until a leader is elected. Get-KvMember shows which members respond.",
-            }
-            : new KvConnectionException(KvErrorId.EndpointUnavailable, ErrorCategory.ConnectionError, message)
-            {
-                Code = KvStatusCode.Unavailable,
-                Endpoint = endpoint,
-            };
+        var exception = Create(code, message);
+        exception.Endpoint = endpoint;
+        // The server reports a missing user or role as a failed precondition.
+        exception.Code = exception is KvNotFoundException ? KvStatusCode.NotFound : code;
+        return exception;
     }
 
-    private static KvAuthorizationException AuthFailed(KvStatusCode code, string message, string endpoint)
+    private static KvException Create(KvStatusCode code, string message) => code switch
+    {
+        KvStatusCode.Unavailable => Unavailable(message),
+        KvStatusCode.DeadlineExceeded => new KvTimeoutException(message),
+        KvStatusCode.Unauthenticated => AuthFailed(message),
+        KvStatusCode.PermissionDenied =>
+            new KvAuthorizationException(KvErrorId.PermissionDenied, ErrorCategory.PermissionDenied, message),
+        KvStatusCode.OutOfRange when Has(message, "compacted") =>
+            new KvRevisionException(KvErrorId.RevisionCompacted, message)
+            {
+                RecommendedAction = "Read without -Revision, or at a newer revision.",
+            },
+        KvStatusCode.OutOfRange when Has(message, "future revision") =>
+            new KvRevisionException(KvErrorId.RevisionFuture, message),
+        KvStatusCode.NotFound when Has(message, "lease") => NotFound(KvErrorId.LeaseNotFound, message),
+        KvStatusCode.NotFound when Has(message, "member") => NotFound(KvErrorId.MemberNotFound, message),
+        _ when Has(message, "requested lease not found") => NotFound(KvErrorId.LeaseNotFound, message),
+        _ when Has(message, "user name not found") => NotFound(KvErrorId.UserNotFound, message),
+        _ when Has(message, "role name not found") => NotFound(KvErrorId.RoleNotFound, message),
+        _ when Has(message, "database space exceeded") => NoSpace(message),
+        _ when Has(message, "request is too large") || Has(message, "larger than max") =>
+            new KvLimitException(KvErrorId.RequestTooLarge, ErrorCategory.LimitsExceeded, message),
+        _ when code == KvStatusCode.ResourceExhausted || Has(message, "too many requests") =>
+            new KvLimitException(KvErrorId.TooManyRequests, ErrorCategory.LimitsExceeded, message),
+        _ when IsAuthText(message) => AuthFailed(message),
+        _ => new KvRequestException(CategoryOf(code, message), message),
+    };
+
+    private static KvException Unavailable(string message) => message switch
+    {
+        // The server refused the request, so nothing was changed, regardless of the code.
+        _ when Has(message, "unhealthy cluster") =>
+            new KvRequestException(ErrorCategory.ResourceUnavailable, message)
+            {
+                RecommendedAction = "All members must have been connected for a few seconds. "
+                    + "Check them with Get-KvMember, then try again.",
+            },
+        _ when Has(message, "disk is full") => NotServing(
+            KvErrorId.EndpointUnavailable,
+            message,
+            "Connect with the addresses of all members, and free space on this member's disk."),
+        _ when Has(message, "timed out") => new KvTimeoutException(message),
+        _ when Has(message, "no leader") || Has(message, "leader changed") => NotServing(
+            KvErrorId.NoLeader,
+            message,
+            "Wait until a leader is elected. Get-KvMember shows which members respond."),
+        _ => new KvConnectionException(KvErrorId.EndpointUnavailable, ErrorCategory.ConnectionError, message),
+    };
+
+    private static KvConnectionException NotServing(string errorId, string message, string action) =>
+        new(errorId, ErrorCategory.ResourceUnavailable, message) { RecommendedAction = action };
+
+    private static KvAuthorizationException AuthFailed(string message)
     {
         // This is part of the message because PowerShell drops the recommended action of a drive's errors.
         var isNobody = Has(message, "user name is empty");
@@ -86,46 +79,19 @@ internal static class ServerError
             ErrorCategory.AuthenticationError,
             isNobody ? message + ". The cluster requires a login: use Connect-KvCluster -Credential." : message)
         {
-            Code = code,
-            Endpoint = endpoint,
             EndsCommand = true,
             RecommendedAction = isNobody ? null : "Connect again with -Credential.",
         };
     }
 
-    private static KvNotFoundException NotFound(string errorId, string message, string endpoint) =>
-        new(errorId, message) { Endpoint = endpoint };
+    private static KvNotFoundException NotFound(string errorId, string message) => new(errorId, message);
 
-    private static KvLimitException? Limit(KvStatusCode code, string message, string endpoint)
-    {
-        if (Has(message, "database space exceeded"))
+    private static KvLimitException NoSpace(string message) =>
+        new(KvErrorId.NoSpace, ErrorCategory.QuotaExceeded, message)
         {
-            return new KvLimitException(KvErrorId.NoSpace, ErrorCategory.QuotaExceeded, message)
-            {
-                Code = code,
-                Endpoint = endpoint,
-                RecommendedAction = "Get-KvClusterStatus shows which limit is reached, and what uses the "
-                    + "space. Raise that limit, or remove data. After removing keys, run Compress-KvHistory.",
-            };
-        }
-
-        if (Has(message, "request is too large") || Has(message, "larger than max"))
-        {
-            return new KvLimitException(KvErrorId.RequestTooLarge, ErrorCategory.LimitsExceeded, message)
-            {
-                Code = code,
-                Endpoint = endpoint,
-            };
-        }
-
-        return code == KvStatusCode.ResourceExhausted || Has(message, "too many requests")
-            ? new KvLimitException(KvErrorId.TooManyRequests, ErrorCategory.LimitsExceeded, message)
-            {
-                Code = code,
-                Endpoint = endpoint,
-            }
-            : null;
-    }
+            RecommendedAction = "Get-KvClusterStatus shows which limit is reached, and what uses the "
+                + "space. Raise that limit, or remove data. After removing keys, run Compress-KvHistory.",
+        };
 
     private static bool IsAuthText(string message) =>
         Has(message, "authentication failed") || Has(message, "invalid auth token")
