@@ -67,18 +67,7 @@ public abstract class KeySelectionCommandBase : KvConnectedCommandBase
 
     /// <summary>The selections of the current pipeline item. An invalid one ends the command before it acts
     /// on any of them.</summary>
-    private protected List<KeyRange> Ranges()
-    {
-        try
-        {
-            return [.. Select()];
-        }
-        catch (KvException failure)
-        {
-            End(failure, Key);
-            throw;
-        }
-    }
+    private protected List<KeyRange> Ranges() => EndOnFailure(Key, () => Select().ToList());
 
     private IEnumerable<KeyRange> Select()
     {

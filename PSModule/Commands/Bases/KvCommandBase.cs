@@ -73,18 +73,8 @@ public abstract class KvCommandBase : PSCmdlet, IDisposable
     private protected new bool ShouldProcess(string target, string action) => base.ShouldProcess(Printable.Text(target), Printable.Text(action));
 
     /// <summary>Resolves a path to a file system path, even if the session's location is on another kind of drive.</summary>
-    private protected string FullPath(string path)
-    {
-        try
-        {
-            return FilePath.Resolve(SessionState.Path, path);
-        }
-        catch (KvException failure)
-        {
-            End(failure, path);
-            throw;
-        }
-    }
+    private protected string FullPath(string path) =>
+        EndOnFailure(path, () => FilePath.Resolve(SessionState.Path, path));
 
     /// <summary>Resolves the directory of a backup. URLs such as s3://bucket/prefix stay as they are.</summary>
     private protected string BackupAddress(string text) => text.Contains("://") ? text : FullPath(text);
@@ -168,6 +158,20 @@ public abstract class KvCommandBase : PSCmdlet, IDisposable
         catch (KvException failure)
         {
             Report(failure, item);
+        }
+    }
+
+    /// <summary>Gets a value that the command needs for all its items. A failure ends the command.</summary>
+    private protected T EndOnFailure<T>(object? target, Func<T> get)
+    {
+        try
+        {
+            return get();
+        }
+        catch (KvException failure)
+        {
+            End(failure, target);
+            throw;
         }
     }
 

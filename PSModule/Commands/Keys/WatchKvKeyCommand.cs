@@ -148,17 +148,11 @@ public sealed class WatchKvKeyCommand : KvStreamingCommandBase
 
         foreach (var range in _ranges)
         {
-            try
+            producers.Add(EndOnFailure(
+                range.Description, () => IncludeSnapshot ? WriteSnapshot(range) : WatchChanges(range)));
+            if (First > 0 && _emitted == First)
             {
-                producers.Add(IncludeSnapshot ? WriteSnapshot(range) : WatchChanges(range));
-                if (First > 0 && _emitted == First)
-                {
-                    return;
-                }
-            }
-            catch (KvException failure)
-            {
-                End(failure, range.Description);
+                return;
             }
         }
 

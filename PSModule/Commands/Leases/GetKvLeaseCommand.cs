@@ -46,16 +46,6 @@ public sealed class GetKvLeaseCommand : KvReadCommandBase
         }
     }
 
-    private long[] All()
-    {
-        try
-        {
-            return [.. Send(static (client, call) => client.LeaseListAsync(call)).Leases.Select(static l => l.Id)];
-        }
-        catch (KvException failure)
-        {
-            End(failure, Used);
-            throw;
-        }
-    }
+    private IEnumerable<long> All() =>
+        EndOnFailure(Used, () => Send(LeaseRequests.LeaseListAsync)).Leases.Select(static lease => lease.Id);
 }

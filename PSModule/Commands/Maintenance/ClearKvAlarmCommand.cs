@@ -26,16 +26,5 @@ public sealed class ClearKvAlarmCommand : KvConnectedCommandBase
         }
     });
 
-    private KvAlarm[] All()
-    {
-        try
-        {
-            return Send(GetKvAlarmCommand.ReadAsync);
-        }
-        catch (KvException failure)
-        {
-            End(failure, Used);
-            throw;
-        }
-    }
+    private KvAlarm[] All() => EndOnFailure(Used, () => Send(GetKvAlarmCommand.ReadAsync));
 }

@@ -21,7 +21,7 @@ public sealed class GetKvHashCommand : KvClusterCommandBase
     private protected override void Act()
     {
         var revision = Revision > 0 ? Revision : Send(static (client, call) => client.RevisionAsync(call));
-        var members = Send(static (client, call) => client.MemberListAsync(call)).Members.Select(static m => new KvMember(m)).ToList();
+        var members = Send(MemberSurvey.ListAsync);
         var hashes = Send((client, call) => Task.WhenAll(members.Select(m => AskAsync(client, m, revision, call))));
         foreach (var group in hashes.Select(static h => h.Hash).OfType<KvHash>().GroupBy(static h => (h.Revision, h.CompactRevision)))
         {

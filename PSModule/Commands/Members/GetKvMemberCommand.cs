@@ -31,26 +31,15 @@ public sealed class GetKvMemberCommand : KvReadCommandBase
     [Parameter]
     public SwitchParameter NoStatus { get; set; }
 
-    private void Survey()
-    {
-        _surveyed = Used;
-        try
-        {
-            _known = NoStatus
-                ? [.. Send(static (client, call) => client.MemberListAsync(call)).Members.Select(static m => new KvMember(m))]
-                : Send(MemberSurvey.AskWithVersionsAsync);
-        }
-        catch (KvException failure)
-        {
-            End(failure, Used);
-        }
-    }
+    private KvMember[] Survey() => NoStatus
+        ? Send(MemberSurvey.ListAsync)
+        : Send(MemberSurvey.AskWithVersionsAsync);
 
     private protected override void Read()
     {
         if (_surveyed != Used)
         {
-            Survey();
+            (_known, _surveyed) = (EndOnFailure(Used, Survey), Used);
         }
 
         var isExact = IsPiped(nameof(Name)) && !IsPipedPattern(Name![0], () => _known.Any(member => member.Name == Name[0]));

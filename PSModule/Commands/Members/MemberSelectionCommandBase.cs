@@ -47,17 +47,10 @@ public abstract class MemberSelectionCommandBase : KvConnectedCommandBase
             return InputObject;
         }
 
-        try
+        if (_knownFrom != Used)
         {
-            if (_knownFrom != Used)
-            {
-                var members = Send(static (client, call) => client.MemberListAsync(call)).Members;
-                (_known, _knownFrom) = (Array.ConvertAll(members, m => WithOrigin(new KvMember(m))), Used);
-            }
-        }
-        catch (KvException failure)
-        {
-            End(failure, Used);
+            var members = EndOnFailure(Used, () => Send(MemberSurvey.ListAsync));
+            (_known, _knownFrom) = (Array.ConvertAll(members, WithOrigin), Used);
         }
 
         return MemberMatches.Find(_known, Id, Name ?? [], IsPiped(nameof(Name)), Report);

@@ -12,10 +12,14 @@ namespace Kv.PowerShell.Commands;
 
 internal static class MemberSurvey
 {
+    /// <summary>Gets the members without their status.</summary>
+    public static async Task<KvMember[]> ListAsync(KvClient client, KvCall call) =>
+        [.. (await client.MemberListAsync(call).ConfigureAwait(false)).Members.Select(m => new KvMember(m))];
+
     /// <summary>Gets the members with their status.</summary>
     public static async Task<KvMember[]> AskAsync(KvClient client, KvCall call)
     {
-        var members = (await client.MemberListAsync(call).ConfigureAwait(false)).Members;
+        var members = await ListAsync(client, call).ConfigureAwait(false);
         var joins = members.Any(static m => m.IsLearner) ? await client.JoinsAsync(call).ConfigureAwait(false) : [];
         var known = await Task.WhenAll(members.Select(m => AskAsync(client, m, Array.Find(joins, join => join.Id == m.Id), call))).ConfigureAwait(false);
 
@@ -75,9 +79,8 @@ internal static class MemberSurvey
     }
 
     private static async Task<(KvMember Member, StatusResponse? Status)> AskAsync(
-        KvClient client, ListedMember member, MemberJoin? join, KvCall call)
+        KvClient client, KvMember known, MemberJoin? join, KvCall call)
     {
-        var known = new KvMember(member);
         if (join is not null)
         {
             // Its client port opens after the promotion.
