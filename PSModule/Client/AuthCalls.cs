@@ -38,15 +38,6 @@ internal static class AuthCalls
         }
     }
 
-    public static Task<Response> AuthEnableAsync(this KvClient client, bool isEnabled, KvCall call) =>
-        client.SendAsync<Response>(
-            Path + (isEnabled ? "enable" : "disable"), EmptyRequest.Instance, false, call);
-
     public static Task<AuthListResponse> AuthReadAsync(this KvClient client, string path, object request, KvCall call) =>
         client.SendAsync<AuthListResponse>(Path + path, request, true, call);
-
-    /// <summary>Changes a user or role; the path is the part after /v3/auth/.</summary>
-    public static Task<Response> AuthChangeAsync(
-        this KvClient client, string path, object request, KvCall call) =>
-        client.SendAsync<Response>(Path + path, request, false, call);
 }

@@ -94,15 +94,9 @@ internal sealed class KvClient : IDisposable
     public Task<MemberAddResponse> MemberAddAsync(MemberAddRequest request, KvCall call) =>
         SendAsync<MemberAddResponse>("/v3/cluster/member/add", request, false, call);
 
-    public Task<MemberListResponse> MemberRemoveAsync(ulong id, KvCall call) =>
-        SendAsync<MemberListResponse>("/v3/cluster/member/remove", new MemberChangeRequest { Id = id }, false, call);
-
-    public Task<MemberListResponse> MemberPromoteAsync(ulong id, KvCall call) =>
-        SendAsync<MemberListResponse>("/v3/cluster/member/promote", new MemberChangeRequest { Id = id }, false, call);
-
-    public Task<MemberListResponse> MemberUpdateAsync(ulong id, string[] peerUrls, KvCall call) =>
-        SendAsync<MemberListResponse>(
-            "/v3/cluster/member/update", new MemberChangeRequest { Id = id, PeerUrls = peerUrls }, false, call);
+    /// <param name="verb">The last part of the path: remove, promote or update.</param>
+    public Task<MemberListResponse> ChangeMemberAsync(string verb, MemberChangeRequest change, KvCall call) =>
+        SendAsync<MemberListResponse>("/v3/cluster/member/" + verb, change, false, call);
 
     /// <summary>Gets the status of this endpoint.</summary>
     public Task<StatusResponse> StatusAsync(KvEndpoint endpoint, Call call) =>

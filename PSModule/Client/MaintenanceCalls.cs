@@ -11,11 +11,7 @@ internal static class MaintenanceCalls
     private const string Path = "/v3/maintenance/";
 
     public static Task<AlarmResponse> AlarmListAsync(this KvClient client, KvCall call) =>
-        client.SendAsync<AlarmResponse>(Path + "alarm", new AlarmRequest(), true, call);
-
-    public static Task<AlarmResponse> AlarmClearAsync(this KvClient client, ulong member, string alarm, KvCall call) =>
-        client.SendAsync<AlarmResponse>(
-            Path + "alarm", new AlarmRequest { Action = "DEACTIVATE", MemberId = member, Alarm = alarm }, false, call);
+        client.SendAsync<AlarmResponse>(Path + "alarm", EmptyRequest.Instance, true, call);
 
     public static Task<Response> DefragmentAsync(this KvClient client, KvEndpoint member, KvCall call) =>
         client.SendToAsync<Response>(member, Path + "defragment", EmptyRequest.Instance, call);
@@ -23,7 +19,7 @@ internal static class MaintenanceCalls
     /// <summary>etcd 3.4 serves this hash at the path that later versions use for a different one.</summary>
     public static async Task<HashKvResponse> HashKvAsync(this KvClient client, KvEndpoint member, long revision, KvCall call)
     {
-        var request = new HashKvRequest { Revision = revision };
+        var request = new HashKvRequest(revision);
         try
         {
             return await client.SendToAsync<HashKvResponse>(member, Path + "hashkv", request, call).ConfigureAwait(false);
@@ -38,12 +34,12 @@ internal static class MaintenanceCalls
     public static Task<Response> MoveLeaderAsync(
         this KvClient client, KvEndpoint leader, ulong target, KvCall call) =>
         client.SendToAsync<Response>(
-            leader, Path + "transfer-leadership", new MoveLeaderRequest { TargetId = target }, call);
+            leader, Path + "transfer-leadership", new MoveLeaderRequest(target), call);
 
     public static Task<Response> CompactAsync(
         this KvClient client, long revision, bool isPhysical, KvCall call) =>
         client.SendAsync<Response>(
-            "/v3/kv/compaction", new CompactionRequest { Revision = revision, Physical = isPhysical }, false, call);
+            "/v3/kv/compaction", new CompactionRequest(revision, isPhysical), false, call);
 
     /// <summary>Gets the progress of the cluster's backup.</summary>
     /// <exception cref="KvException">The cluster makes no backups, or could not be reached.</exception>

@@ -123,7 +123,7 @@ internal sealed class ClusterAccess : IDisposable
         _client.SendToAsync<MemberListResponse>(
             KvEndpoint.Parse(machine.Endpoint),
             "/v3/cluster/member/remove",
-            new MemberChangeRequest { Id = id },
+            new MemberChangeRequest(id),
             Call());
 
     public async Task<BackupStatus> BackupAsync(MachineFacts machine)

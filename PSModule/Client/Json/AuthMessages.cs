@@ -19,38 +19,16 @@ internal sealed class UserRequest
     public string? Role { get; set; }
 }
 
-internal sealed class UserOptions
-{
-    [JsonProperty("no_password")]
-    public bool NoPassword { get; set; }
-}
+internal sealed record UserOptions([property: JsonProperty("no_password")] bool NoPassword);
 
-internal sealed class UserGrantRequest
-{
-    public string User { get; set; } = string.Empty;
-
-    public string Role { get; set; } = string.Empty;
-}
+internal sealed record UserGrantRequest(string User, string Role);
 
 /// <summary>For role/add and role/grant.</summary>
-internal sealed class RoleNameRequest
-{
-    public string Name { get; set; } = string.Empty;
-
-    [JsonProperty("perm")]
-    public Permission? Permission { get; set; }
-}
+internal sealed record RoleNameRequest(string Name, Permission? Perm = null);
 
 /// <summary>For role/get, role/delete and role/revoke.</summary>
-internal sealed class RoleRequest
-{
-    public string Role { get; set; } = string.Empty;
-
-    public byte[]? Key { get; set; }
-
-    [JsonProperty("range_end")]
-    public byte[]? RangeEnd { get; set; }
-}
+internal sealed record RoleRequest(
+    string Role, byte[]? Key = null, [property: JsonProperty("range_end")] byte[]? RangeEnd = null);
 
 /// <summary>A permission of a role. READ is the default and is omitted.</summary>
 internal sealed class Permission

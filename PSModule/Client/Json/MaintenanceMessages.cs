@@ -5,25 +5,8 @@ using Newtonsoft.Json;
 
 namespace Kv.PowerShell.Client.Json;
 
-/// <summary>For alarm. GET is the default and is omitted.</summary>
-internal sealed class AlarmRequest
-{
-    public string? Action { get; set; }
-
-    [JsonProperty("memberID")]
-    public ulong MemberId { get; set; }
-
-    public string? Alarm { get; set; }
-}
-
 /// <summary>One alarm in the response.</summary>
-internal sealed class AlarmMember
-{
-    [JsonProperty("memberID")]
-    public ulong MemberId { get; set; }
-
-    public string? Alarm { get; set; }
-}
+internal sealed record AlarmMember(ulong MemberId, string? Alarm);
 
 internal sealed class AlarmResponse : Response
 {
@@ -31,10 +14,7 @@ internal sealed class AlarmResponse : Response
 }
 
 /// <summary>For hashkv. Revision 0 means the newest.</summary>
-internal sealed class HashKvRequest
-{
-    public long Revision { get; set; }
-}
+internal sealed record HashKvRequest(long Revision);
 
 /// <summary>The response of hashkv. etcd before 3.6 does not report the hashed revision.</summary>
 internal sealed class HashKvResponse : Response
@@ -49,18 +29,9 @@ internal sealed class HashKvResponse : Response
 }
 
 /// <summary>For transfer-leadership.</summary>
-internal sealed class MoveLeaderRequest
-{
-    [JsonProperty("targetID")]
-    public ulong TargetId { get; set; }
-}
+internal sealed record MoveLeaderRequest([property: JsonProperty("targetID")] ulong TargetId);
 
-internal sealed class CompactionRequest
-{
-    public long Revision { get; set; }
-
-    public bool Physical { get; set; }
-}
+internal sealed record CompactionRequest(long Revision, bool Physical);
 
 internal sealed class StatusResponse : MemberStatus
 {
@@ -86,10 +57,7 @@ internal sealed class StatusResponse : MemberStatus
     public HealthVerdict? Verdict { get; set; }
 }
 
-internal sealed class HealthVerdict
-{
-    public string[]? Problems { get; set; }
-}
+internal sealed record HealthVerdict(string[]? Problems);
 
 /// <summary>One part of the file from /v3/maintenance/snapshot.</summary>
 internal sealed class SnapshotResponse

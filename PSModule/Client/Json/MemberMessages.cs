@@ -5,32 +5,15 @@ using Newtonsoft.Json;
 namespace Kv.PowerShell.Client.Json;
 
 /// <summary>One joining member in the response of /kv/joins.</summary>
-internal sealed class MemberJoin
-{
-    public ulong Id { get; set; }
+internal sealed record MemberJoin(ulong Id, string? Stage, long? EntriesBehind);
 
-    public string? Stage { get; set; }
-
-    public long? EntriesBehind { get; set; }
-}
-
-internal sealed class MemberAddRequest
-{
-    [JsonProperty("peerURLs")]
-    public string[] PeerUrls { get; set; } = [];
-
-    public bool IsLearner { get; set; }
-}
+internal sealed record MemberAddRequest(
+    [property: JsonProperty("peerURLs")] string[] PeerUrls, bool IsLearner);
 
 /// <summary>For /v3/cluster/member/remove, promote and update; only update uses the URLs.</summary>
-internal sealed class MemberChangeRequest
-{
-    [JsonProperty("ID")]
-    public ulong Id { get; set; }
-
-    [JsonProperty("peerURLs")]
-    public string[]? PeerUrls { get; set; }
-}
+internal sealed record MemberChangeRequest(
+    [property: JsonProperty("ID")] ulong Id,
+    [property: JsonProperty("peerURLs")] string[]? PeerUrls = null);
 
 internal sealed class MemberAddResponse : Response
 {

@@ -1,5 +1,5 @@
 using System.Management.Automation;
-using Kv.PowerShell.Client;
+using Kv.PowerShell.Client.Json;
 
 namespace Kv.PowerShell.Commands;
 
@@ -8,11 +8,6 @@ namespace Kv.PowerShell.Commands;
 [OutputType(typeof(void))]
 public sealed class EnableKvAuthenticationCommand : KvClusterCommandBase
 {
-    private protected override void Act()
-    {
-        if (ShouldProcess(Used.ToString(), "Enable authentication"))
-        {
-            Send(static (client, call) => client.AuthEnableAsync(true, call));
-        }
-    }
+    private protected override void Act() =>
+        ConfirmAndSend(Used.ToString(), "Enable authentication", "/v3/auth/enable", EmptyRequest.Instance);
 }

@@ -30,8 +30,7 @@ public sealed class GetKvRoleCommand : KvReadCommandBase
 
     private void Read(string name)
     {
-        var request = new RoleRequest { Role = name };
-        var answer = Send((client, call) => client.AuthReadAsync("role/get", request, call));
+        var answer = Send((client, call) => client.AuthReadAsync("role/get", new RoleRequest(name), call));
         WriteObject(new KvRole(name, answer.Permissions));
     }
 }

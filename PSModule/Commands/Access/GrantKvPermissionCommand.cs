@@ -23,17 +23,14 @@ public sealed class GrantKvPermissionCommand : PermissionCommandBase
             throw KeyAdvice.BeyondFolder(name, "/", $"{name}-other");
         }
 
-        if (!ShouldProcess($"role '{role}'", $"Grant {Access} on {keys.Description}"))
-        {
-            return;
-        }
-
         var permission = new Permission
         {
             Type = Access.ToString().ToUpperInvariant(),
             Key = keys.Start,
             RangeEnd = keys.End,
         };
-        Send((client, call) => client.AuthChangeAsync("role/grant", new RoleNameRequest { Name = role, Permission = permission }, call));
+        var request = new RoleNameRequest(role, permission);
+        ConfirmAndSend(
+            $"role '{role}'", $"Grant {Access} on {keys.Description}", "/v3/auth/role/grant", request);
     }
 }

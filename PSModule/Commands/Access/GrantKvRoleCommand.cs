@@ -9,11 +9,6 @@ namespace Kv.PowerShell.Commands;
 [OutputType(typeof(void))]
 public sealed class GrantKvRoleCommand : RoleGrantCommandBase
 {
-    private protected override void Change(string user, string role)
-    {
-        if (ShouldProcess($"user '{user}'", $"Grant role '{role}'"))
-        {
-            Send((client, call) => client.AuthChangeAsync("user/grant", new UserGrantRequest { User = user, Role = role }, call));
-        }
-    }
+    private protected override void Change(string user, string role) => ConfirmAndSend(
+        $"user '{user}'", $"Grant role '{role}'", "/v3/auth/user/grant", new UserGrantRequest(user, role));
 }

@@ -19,9 +19,8 @@ public sealed class NewKvRoleCommand : KvConnectedCommandBase
     /// <inheritdoc/>
     protected override void ProcessRecord() => ForEach(Name, name =>
     {
-        if (ShouldProcess($"role '{name}'", "Add"))
+        if (ConfirmAndSend($"role '{name}'", "Add", "/v3/auth/role/add", new RoleNameRequest(name)))
         {
-            Send((client, call) => client.AuthChangeAsync("role/add", new RoleNameRequest { Name = name }, call));
             WriteObject(new KvRole(name, []));
         }
     });

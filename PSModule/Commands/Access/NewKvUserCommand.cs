@@ -42,31 +42,27 @@ public sealed class NewKvUserCommand : KvConnectedCommandBase
     protected override void ProcessRecord()
     {
         var name = Credential?.UserName ?? Name;
-        if (!NoPassword && Password is null && Credential is null)
+        Try(name, () => Add(name, Credential?.Password ?? Password));
+    }
+
+    private void Add(string name, SecureString? password)
+    {
+        if (!NoPassword && password is null)
         {
             var message = $"The user '{name}' needs a password, because -NoPassword is $false. "
                 + "Specify -Password or -Credential instead.";
-            Report(
-                new KvValueException(KvErrorId.ParameterConflict, ErrorCategory.InvalidArgument, message),
-                name);
-            return;
+            throw new KvValueException(KvErrorId.ParameterConflict, ErrorCategory.InvalidArgument, message);
         }
 
-        if (!ShouldProcess($"user '{name}'", "Add"))
+        var request = new UserRequest
         {
-            return;
-        }
-
-        Try(name, () =>
+            Name = name,
+            Password = NoPassword ? null : new NetworkCredential(string.Empty, password).Password,
+            Options = NoPassword ? new(NoPassword: true) : null,
+        };
+        if (ConfirmAndSend($"user '{name}'", "Add", "/v3/auth/user/add", request))
         {
-            var request = new UserRequest
-            {
-                Name = name,
-                Password = NoPassword ? null : new NetworkCredential(string.Empty, Credential?.Password ?? Password).Password,
-                Options = NoPassword ? new UserOptions { NoPassword = true } : null,
-            };
-            Send((client, call) => client.AuthChangeAsync("user/add", request, call));
             WriteObject(new KvUser(name, []));
-        });
+        }
     }
 }

@@ -20,10 +20,5 @@ public sealed class RemoveKvRoleCommand : KvConnectedCommandBase
 
     /// <inheritdoc/>
     protected override void ProcessRecord() => ForEach(Name, name =>
-    {
-        if (ShouldProcess($"role '{name}'", "Remove"))
-        {
-            Send((client, call) => client.AuthChangeAsync("role/delete", new RoleRequest { Role = name }, call));
-        }
-    });
+        ConfirmAndSend($"role '{name}'", "Remove", "/v3/auth/role/delete", new RoleRequest(name)));
 }

@@ -20,10 +20,5 @@ public sealed class RemoveKvUserCommand : KvConnectedCommandBase
 
     /// <inheritdoc/>
     protected override void ProcessRecord() => ForEach(Name, name =>
-    {
-        if (ShouldProcess($"user '{name}'", "Remove"))
-        {
-            Send((client, call) => client.AuthChangeAsync("user/delete", new UserRequest { Name = name }, call));
-        }
-    });
+        ConfirmAndSend($"user '{name}'", "Remove", "/v3/auth/user/delete", new UserRequest { Name = name }));
 }

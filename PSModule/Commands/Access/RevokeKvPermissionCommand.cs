@@ -10,12 +10,9 @@ namespace Kv.PowerShell.Commands;
 [OutputType(typeof(void))]
 public sealed class RevokeKvPermissionCommand : PermissionCommandBase
 {
-    private protected override void Change(string role, KeyRange keys)
-    {
-        if (ShouldProcess($"role '{role}'", $"Revoke the permission on {keys.Description}"))
-        {
-            var request = new RoleRequest { Role = role, Key = keys.Start, RangeEnd = keys.End };
-            Send((client, call) => client.AuthChangeAsync("role/revoke", request, call));
-        }
-    }
+    private protected override void Change(string role, KeyRange keys) => ConfirmAndSend(
+        $"role '{role}'",
+        $"Revoke the permission on {keys.Description}",
+        "/v3/auth/role/revoke",
+        new RoleRequest(role, keys.Start, keys.End));
 }

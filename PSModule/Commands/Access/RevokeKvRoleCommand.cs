@@ -11,9 +11,7 @@ public sealed class RevokeKvRoleCommand : RoleGrantCommandBase
 {
     private protected override void Change(string user, string role)
     {
-        if (ShouldProcess($"user '{user}'", $"Revoke role '{role}'"))
-        {
-            Send((client, call) => client.AuthChangeAsync("user/revoke", new UserRequest { Name = user, Role = role }, call));
-        }
+        var request = new UserRequest { Name = user, Role = role };
+        ConfirmAndSend($"user '{user}'", $"Revoke role '{role}'", "/v3/auth/user/revoke", request);
     }
 }

@@ -36,20 +36,13 @@ public sealed class SetKvUserCommand : KvConnectedCommandBase
     protected override void ProcessRecord()
     {
         var name = Credential?.UserName ?? Name;
-        if (!ShouldProcess($"user '{name}'", "Change the password"))
+        var request = new UserRequest
         {
-            return;
-        }
-
+            Name = name,
+            Password = new NetworkCredential(string.Empty, Credential?.Password ?? Password).Password,
+            MustTakeEffect = true,
+        };
         Try(name, () =>
-        {
-            var request = new UserRequest
-            {
-                Name = name,
-                Password = new NetworkCredential(string.Empty, Credential?.Password ?? Password).Password,
-                MustTakeEffect = true,
-            };
-            Send((client, call) => client.AuthChangeAsync("user/changepw", request, call));
-        });
+            ConfirmAndSend($"user '{name}'", "Change the password", "/v3/auth/user/changepw", request));
     }
 }

@@ -215,6 +215,18 @@ public abstract class KvConnectedCommandBase : KvCommandBase
         }
     }
 
+    /// <summary>Asks for confirmation, and then sends a change. Returns false if the user declines.</summary>
+    private protected bool ConfirmAndSend(string target, string action, string path, object request)
+    {
+        if (!ShouldProcess(target, action))
+        {
+            return false;
+        }
+
+        Send((client, call) => client.SendAsync<Response>(path, request, isRepeatable: false, call));
+        return true;
+    }
+
     /// <summary>Checks a prefix before a command changes or exports its keys.</summary>
     /// <exception cref="KvValueException">The prefix looks like the name of a folder, but also selects other
     /// keys.</exception>

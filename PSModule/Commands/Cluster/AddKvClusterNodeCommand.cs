@@ -52,7 +52,7 @@ public sealed class AddKvClusterNodeCommand : LocalClusterCommandBase
         var node = cluster.AddJoining(peers);
         try
         {
-            var request = new MemberAddRequest { PeerUrls = [node.PeerUrl], IsLearner = Learner };
+            var request = new MemberAddRequest([node.PeerUrl], Learner);
             members.Change("Adding a node", TimeoutSec, (client, call) => client.MemberAddAsync(request, call));
         }
         catch

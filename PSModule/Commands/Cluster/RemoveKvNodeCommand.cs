@@ -58,7 +58,10 @@ public sealed class RemoveKvNodeCommand : NodeSelectionCommandBase
             using var members = new LocalMembers(this, cluster, Connection);
             if (Array.Find(members.List(), m => m.Name == node.Name || (m.PeerUrls ?? []).Contains(node.PeerUrl)) is { } member)
             {
-                members.Change("Removing a node", TimeoutSec, (client, call) => client.MemberRemoveAsync(member.Id, call));
+                members.Change(
+                    "Removing a node",
+                    TimeoutSec,
+                    (client, call) => client.ChangeMemberAsync("remove", new(member.Id), call));
             }
         }
 

@@ -20,10 +20,8 @@ public sealed class ClearKvAlarmCommand : KvConnectedCommandBase
     /// <inheritdoc/>
     protected override void ProcessRecord() => ForEach(InputObject ?? All(), alarm =>
     {
-        if (ShouldProcess(alarm.ToString(), "Clear"))
-        {
-            Send((client, call) => client.AlarmClearAsync(alarm.MemberId, alarm.Type, call));
-        }
+        var request = new { Action = "DEACTIVATE", MemberID = alarm.MemberId, Alarm = alarm.Type };
+        ConfirmAndSend(alarm.ToString(), "Clear", "/v3/maintenance/alarm", request);
     });
 
     private KvAlarm[] All() => EndOnFailure(Used, () => Send(GetKvAlarmCommand.ReadAsync));

@@ -29,7 +29,7 @@ public sealed class AddKvMemberCommand : KvConnectedCommandBase
 
         Try(target, () =>
         {
-            var request = new MemberAddRequest { PeerUrls = PeerUrl, IsLearner = Learner };
+            var request = new MemberAddRequest(PeerUrl, Learner);
             WriteObject(new KvMember(Send((client, call) => client.MemberAddAsync(request, call)).Member)
             {
                 Status = KvMemberStatus.NotStarted,

@@ -18,7 +18,7 @@ public sealed class RemoveKvMemberCommand : MemberSelectionCommandBase
     {
         if (ShouldProcess($"{member} ({member.HexId})", "Remove from the cluster"))
         {
-            Send((client, call) => client.MemberRemoveAsync(member.Id, call));
+            Send((client, call) => client.ChangeMemberAsync("remove", new(member.Id), call));
             MarkLocalNode(member);
             if (PassThru)
             {

@@ -40,18 +40,19 @@ public sealed class SetKvMemberCommand : MemberSelectionCommandBase
     {
         if (PeerUrl is not null && ShouldProcess(member.ToString(), $"Set peer URLs to {string.Join(", ", PeerUrl)}"))
         {
-            Write(Send((client, call) => client.MemberUpdateAsync(member.Id, PeerUrl, call)), member);
+            Change("update", new(member.Id, PeerUrl));
         }
 
         if (Promote && ShouldProcess(member.ToString(), "Promote"))
         {
-            Write(Send((client, call) => client.MemberPromoteAsync(member.Id, call)), member);
+            Change("promote", new(member.Id));
         }
     }
 
-    private void Write(MemberListResponse members, KvMember member)
+    private void Change(string verb, MemberChangeRequest request)
     {
-        if (PassThru && members.Members.FirstOrDefault(m => m.Id == member.Id) is { } changed)
+        var members = Send((client, call) => client.ChangeMemberAsync(verb, request, call)).Members;
+        if (PassThru && members.FirstOrDefault(m => m.Id == request.Id) is { } changed)
         {
             WriteObject(new KvMember(changed));
         }
