@@ -47,6 +47,9 @@ internal sealed class KeyRange
     /// <summary>Applies the wildcard filter to a key of the range.</summary>
     public bool Matches(byte[] key) => Filter is null || Filter.IsMatch(KvText.Decode(key));
 
+    /// <summary>Returns the read of the range, without the wildcard filter.</summary>
+    public RangeRequest ToRequest() => new() { Key = Start, RangeEnd = End };
+
     public static KeyRange Single(byte[] key) => new(key, null, null, $"key '{KvText.Decode(key)}'");
 
     public static KeyRange Single(string key) => Single(KvText.Encode(key));

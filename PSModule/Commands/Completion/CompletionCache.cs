@@ -3,7 +3,7 @@
 
 using System;
 using System.Collections;
-using System.Collections.Generic;
+using System.Collections.Concurrent;
 using System.Management.Automation;
 using System.Threading;
 using System.Threading.Tasks;
@@ -19,8 +19,8 @@ internal static class CompletionCache
     private const int EntriesMax = 64;
     private static readonly TimeSpan Age = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan Budget = TimeSpan.FromMilliseconds(250);
-    private static readonly object Gate = new();
-    private static readonly Dictionary<(int Connection, string Question), (DateTime Until, string[] Texts)> Entries = [];
+    private static readonly ConcurrentDictionary<(int Id, string Question), (DateTime Until, string[] Texts)>
+        Entries = new();
 
     /// <summary>Gets the completions for a query; none if there is no connection or the response takes too long.</summary>
     /// <param name="bound">The bound parameters, which may include the connection to use instead of the default one.</param>
@@ -28,34 +28,27 @@ internal static class CompletionCache
     /// <param name="ask">Runs the query.</param>
     public static string[] Get(IDictionary bound, string question, Func<KvClient, KvCall, Task<string[]>> ask)
     {
-        var given = bound["Connection"] is PSObject wrapped ? wrapped.BaseObject : bound["Connection"];
+        var given = KvValue.Plain(bound["Connection"]);
         if ((given as KvConnection ?? KvSession.Current?.Default) is not { IsOpen: true } connection)
         {
             return [];
         }
 
-        lock (Gate)
+        if (Entries.TryGetValue((connection.Id, question), out var known) && known.Until > DateTime.UtcNow)
         {
-            if (Entries.TryGetValue((connection.Id, question), out var known) && known.Until > DateTime.UtcNow)
-            {
-                return known.Texts;
-            }
+            return known.Texts;
         }
 
         try
         {
             using var limit = new CancellationTokenSource(Budget);
             var texts = ask(connection.Client, new KvCall(Budget, limit.Token)).GetAwaiter().GetResult();
-            lock (Gate)
+            if (Entries.Count >= EntriesMax)
             {
-                if (Entries.Count >= EntriesMax)
-                {
-                    Entries.Clear();
-                }
-
-                Entries[(connection.Id, question)] = (DateTime.UtcNow + Age, texts);
+                Entries.Clear();
             }
 
+            Entries[(connection.Id, question)] = (DateTime.UtcNow + Age, texts);
             return texts;
         }
         catch (Exception exception) when (exception is KvException or OperationCanceledException or ObjectDisposedException)

@@ -12,42 +12,18 @@ using Kv.PowerShell.Client.Json;
 namespace Kv.PowerShell.Commands;
 
 /// <summary>Base class of the completers that query the cluster.</summary>
-public abstract class NameCompleterBase : IArgumentCompleter
+public abstract class NameCompleterBase : CompleterBase
 {
-    /// <inheritdoc/>
-    public IEnumerable<CompletionResult> CompleteArgument(
-        string commandName,
-        string parameterName,
-        string wordToComplete,
-        CommandAst commandAst,
-        IDictionary fakeBoundParameters)
-    {
-        var start = CompletionText.Unquote(wordToComplete);
-        var isPattern = !fakeBoundParameters.Contains("Prefix") && TakesWildcards(commandName, parameterName);
-        return [.. CompletionCache.Get(fakeBoundParameters, $"{GetType().Name} {start}", (client, call) => NamesAsync(client, start, call))
-            .Where(name => name.StartsWith(start, StringComparison.OrdinalIgnoreCase))
-            .Select(name => CompletionText.Result(name, isPattern, name))];
-    }
+    private protected override IEnumerable<Candidate> Candidates(string start, IDictionary bound) =>
+        CompletionCache
+            .Get(bound, $"{GetType().Name} {start}", (client, call) => NamesAsync(client, start, call))
+            .Select(static name => new Candidate(name));
 
     /// <summary>Gets the existing names; the result may be limited to those with this beginning.</summary>
     private protected abstract Task<string[]> NamesAsync(KvClient client, string start, KvCall call);
 
-    private protected static RangeRequest KeysStartingWith(string start, int limit)
-    {
-        var range = KeyRange.Prefix(start);
-        return new()
-        {
-            Key = range.Start,
-            RangeEnd = range.End,
-            KeysOnly = true,
-            Limit = limit,
-            Serializable = true,
-        };
-    }
-
-    private static bool TakesWildcards(string command, string parameter) =>
-        typeof(NameCompleterBase).Assembly.GetType($"{typeof(NameCompleterBase).Namespace}.{command.Replace("-", string.Empty)}Command", false, true)
-            ?.GetProperty(parameter)?.IsDefined(typeof(SupportsWildcardsAttribute), true) == true;
+    private protected static RangeRequest KeysStartingWith(string start, int limit) =>
+        KeyRange.Prefix(start).ToRequest() with { KeysOnly = true, Limit = limit, Serializable = true };
 }
 
 /// <summary>Completes keys.</summary>
@@ -90,6 +66,19 @@ public sealed class KvLockCompleter : NameCompleterBase
 
         return [.. rows.Select(LockQueue.EntryOf).Where(static entry => entry.IsClaim)
             .Select(static claim => KvText.Decode(claim.Name)).Distinct()];
+    }
+}
+
+/// <summary>Completes the names of scheduled tasks.</summary>
+public sealed class KvTaskCompleter : NameCompleterBase
+{
+    private const int KeysMax = 200;
+
+    private protected override async Task<string[]> NamesAsync(KvClient client, string start, KvCall call)
+    {
+        var request = KeysStartingWith(TaskKeys.Root + start, KeysMax);
+        var response = await client.RangeAsync(request, call).ConfigureAwait(false);
+        return [.. response.Kvs.Select(row => TaskKeys.NameOf(row.Key)).OfType<string>().Distinct()];
     }
 }
 
