@@ -8,7 +8,7 @@ using Kv.PowerShell.Errors;
 
 namespace Kv.PowerShell.Client;
 
-internal sealed class KeyRange
+internal sealed class KeyRange(byte[] start, byte[]? end, WildcardPattern? filter, string description)
 {
     private static readonly byte[] Zero = [0];
 
@@ -16,24 +16,16 @@ internal sealed class KeyRange
     /// [0-9].</summary>
     private static readonly Regex PatternPart = new(@"`[*?\[\]`]|\[(\w-\w)+\]|.", RegexOptions.Singleline);
 
-    private KeyRange(byte[] start, byte[]? end, WildcardPattern? filter, string description)
-    {
-        Start = start;
-        End = end;
-        Filter = filter;
-        Description = Printable.Line(description);
-    }
-
-    public byte[] Start { get; }
+    public byte[] Start => start;
 
     /// <summary>The first key after the range; a single zero byte for a range without an end; null for a single key.</summary>
-    public byte[]? End { get; }
+    public byte[]? End => end;
 
     /// <summary>The wildcard filter for the keys in the range, or null.</summary>
-    public WildcardPattern? Filter { get; }
+    public WildcardPattern? Filter => filter;
 
     /// <summary>For prompts and messages, for example "prefix 'job/'".</summary>
-    public string Description { get; }
+    public string Description { get; } = Printable.Line(description);
 
     /// <summary>A user's prefix that ends in a letter or a digit, such as app. The user probably means the
     /// folder app/, but the range also contains app-billing/. Null for other ranges.</summary>
@@ -94,15 +86,8 @@ internal sealed class KeyRange
         prefix.Length > 0 && char.IsLetterOrDigit(prefix[prefix.Length - 1]);
 
     /// <summary>Creates a range from the server's start and end keys, and describes it as a prefix if it is one.</summary>
-    public static KeyRange Between(byte[] start, byte[]? end)
-    {
-        if (end is null || end.Length == 0)
-        {
-            return Single(start);
-        }
-
-        return new KeyRange(start, end, null, KeyBytes.Describe(start, end));
-    }
+    public static KeyRange Between(byte[] start, byte[]? end) =>
+        new(start, end is { Length: > 0 } ? end : null, null, KeyBytes.Describe(start, end));
 
     /// <summary>Selects keys from <paramref name="from"/> up to, but excluding, <paramref name="to"/>.</summary>
     public static KeyRange Interval(string? from, string? to) => new(

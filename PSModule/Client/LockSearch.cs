@@ -10,13 +10,7 @@ internal static class LockSearch
     /// folders of expiring keys.</summary>
     public static async Task<string[]> FindAsync(KvClient client, string prefix, KvCall call)
     {
-        var start = KvText.Encode(prefix);
-        var range = new RangeRequest
-        {
-            Key = KeyBytes.PrefixStart(start),
-            RangeEnd = KeyBytes.PrefixEnd(start),
-            KeysOnly = true,
-        };
+        var range = KeyRange.Prefix(prefix).ToRequest() with { KeysOnly = true };
         IEnumerable<string> names;
         try
         {

@@ -18,7 +18,7 @@ public sealed class KvOperation : KvClusterItem
             {
                 DeleteRange = new DeleteRangeRequest { Key = keys.Start, RangeEnd = keys.End },
             },
-            _ => new RequestOp { Range = new RangeRequest { Key = keys.Start, RangeEnd = keys.End } },
+            _ => new RequestOp { Range = keys.ToRequest() },
         };
     }
 

@@ -150,26 +150,20 @@ public sealed class GetKvKeyCommand : KeySelectionCommandBase
     private void Read(KeyRange range)
     {
         // With a filter, the server does not know which keys match, so the limit applies here.
-        var pager = new RangePager(
-            Used.Client.Core, Request(range) with { Limit = range.Filter is null ? First : 0 });
+        var rows = Rows(Request(range), range.Filter is null ? First : 0);
         var written = 0;
-        while (Send((_, call) => pager.NextAsync(call)) is { } page)
+        foreach (var row in rows.Where(row => range.Matches(row.Key)))
         {
-            if (range.IsSingle && page.Length == 0)
+            WriteRow(row);
+            if (++written == First)
             {
-                throw KeyAdvice.NotFound(range.Start);
+                return;
             }
+        }
 
-            foreach (var row in page.Where(row => range.Matches(row.Key)))
-            {
-                if (First > 0 && written == First)
-                {
-                    return;
-                }
-
-                written++;
-                WriteRow(row);
-            }
+        if (range.IsSingle && written == 0)
+        {
+            throw KeyAdvice.NotFound(range.Start);
         }
     }
 
@@ -210,10 +204,8 @@ public sealed class GetKvKeyCommand : KeySelectionCommandBase
         // The store is already in ascending key order; requesting this order would prevent paging.
         var isSorted = SortBy != KvSortKey.Key || Descending;
         var order = Descending ? SortOrder.Descend : SortOrder.Ascend;
-        return new RangeRequest
+        return range.ToRequest() with
         {
-            Key = range.Start,
-            RangeEnd = range.End,
             Revision = _revision,
             Serializable = Serializable,
             KeysOnly = KeysOnly,

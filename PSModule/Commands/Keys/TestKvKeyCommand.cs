@@ -31,10 +31,8 @@ public sealed class TestKvKeyCommand : KeySelectionCommandBase
 
     private bool Exists(KeyRange range)
     {
-        var request = new RangeRequest
+        var request = range.ToRequest() with
         {
-            Key = range.Start,
-            RangeEnd = range.End,
             Revision = Revision,
             Serializable = Serializable,
             KeysOnly = true,

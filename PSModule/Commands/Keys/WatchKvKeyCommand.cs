@@ -131,7 +131,7 @@ public sealed class WatchKvKeyCommand : KvStreamingCommandBase
     {
         if (FromRevision == 0 && !IncludeSnapshot && _ranges.Count > 0)
         {
-            var probe = new RangeRequest { Key = _ranges[0].Start, RangeEnd = _ranges[0].End, CountOnly = true };
+            var probe = _ranges[0].ToRequest() with { CountOnly = true };
             var current = Send((client, call) => client.RangeAsync(probe, call)).Header.Revision;
             parameters[nameof(FromRevision)] = current + 1;
         }
