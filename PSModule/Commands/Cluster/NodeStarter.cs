@@ -30,7 +30,7 @@ internal sealed class NodeStarter(KvCommandBase command, string program, IReadOn
         {
             var cluster = LocalCluster.Open(last.ClusterPath);
             session.RememberFolder(cluster.Folder);
-            session.RememberStarted(cluster.Access);
+            session.LastStarted = cluster.Access;
         }
 
         foreach (var folder in started.Select(static n => n.Node.ClusterPath).Distinct())

@@ -55,7 +55,7 @@ internal static class ClusterStore
 
         var home = Home();
         IEnumerable<string> kept = Directory.Exists(home) ? Directory.GetDirectories(home) : [];
-        return session.ClusterFolders().Concat(kept.OrderBy(static f => f, StringComparer.Ordinal))
+        return session.ClusterFolders.ToArray().Concat(kept.OrderBy(static f => f, StringComparer.Ordinal))
             .Distinct(StringComparer.Ordinal).Where(LocalCluster.Exists).Select(TryOpen).OfType<LocalCluster>();
 
         LocalCluster? TryOpen(string folder)

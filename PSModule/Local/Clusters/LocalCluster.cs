@@ -194,13 +194,9 @@ internal sealed class LocalCluster
 }
 
 /// <summary>The URLs and the certificate authority that clients need to connect to a local cluster.</summary>
-internal sealed class LocalAccess(IReadOnlyList<string> clientUrls, string? authorityFile)
+/// <param name="AuthorityFile">The file of the certificate authority; null without TLS.</param>
+internal sealed record LocalAccess(IReadOnlyList<string> ClientUrls, string? AuthorityFile)
 {
-    public IReadOnlyList<string> ClientUrls { get; } = clientUrls;
-
-    /// <summary>The file of the certificate authority; null without TLS.</summary>
-    public string? AuthorityFile { get; } = authorityFile;
-
     /// <summary>Creates the options for connections to the cluster.</summary>
     /// <exception cref="Errors.KvConnectionException">The file of the certificate authority cannot be read.</exception>
     public KvClientOptions ClientOptions() => new()

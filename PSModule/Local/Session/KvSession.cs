@@ -21,10 +21,8 @@ internal sealed class KvSession
 
     /// <summary>Connections that last only as long as something refers to them.</summary>
     private readonly List<WeakReference<KvConnection>> _transient = [];
-    private readonly List<string> _clusterFolders = [];
     private readonly List<PutQueue> _queues = [];
-    private KvConnection? _default;
-    private LocalAccess? _lastStarted;
+    private volatile KvConnection? _default;
 
     /// <summary>The session of this thread's runspace, or null without one.</summary>
     public static KvSession? Current => Runspace.DefaultRunspace is { } runspace
@@ -32,28 +30,13 @@ internal sealed class KvSession
         : null;
 
     /// <summary>The connection for cmdlets without -Connection, or null if not connected.</summary>
-    public KvConnection? Default
-    {
-        get
-        {
-            lock (_gate)
-            {
-                return _default is { IsOpen: true } ? _default : null;
-            }
-        }
-    }
+    public KvConnection? Default => _default is { IsOpen: true } open ? open : null;
 
     /// <summary>The access to the local cluster most recently started in this session, or null.</summary>
-    public LocalAccess? LastStarted
-    {
-        get
-        {
-            lock (_gate)
-            {
-                return _lastStarted;
-            }
-        }
-    }
+    public LocalAccess? LastStarted { get; set; }
+
+    /// <summary>The folders of the local clusters that this session has used, in order.</summary>
+    public List<string> ClusterFolders { get; } = [];
 
     /// <summary>The default connections of all runspaces that are running a command.</summary>
     public static KvConnection[] BusyDefaults()
@@ -154,39 +137,16 @@ internal sealed class KvSession
         }
     }
 
-    public void RememberStarted(LocalAccess access)
-    {
-        lock (_gate)
-        {
-            _lastStarted = access;
-        }
-    }
-
     /// <summary>Removes a node that has left its cluster from <see cref="LastStarted"/>.</summary>
-    public void ForgetEndpoint(string clientUrl)
-    {
-        lock (_gate)
-        {
-            _lastStarted = _lastStarted is { } access ? new LocalAccess([.. access.ClientUrls.Except([clientUrl])], access.AuthorityFile) : null;
-        }
-    }
+    public void ForgetEndpoint(string clientUrl) => LastStarted = LastStarted is { } access
+        ? access with { ClientUrls = [.. access.ClientUrls.Except([clientUrl])] }
+        : null;
 
     public void RememberFolder(string folder)
     {
-        lock (_gate)
+        if (!ClusterFolders.Contains(folder))
         {
-            if (!_clusterFolders.Contains(folder))
-            {
-                _clusterFolders.Add(folder);
-            }
-        }
-    }
-
-    public string[] ClusterFolders()
-    {
-        lock (_gate)
-        {
-            return [.. _clusterFolders];
+            ClusterFolders.Add(folder);
         }
     }
 
