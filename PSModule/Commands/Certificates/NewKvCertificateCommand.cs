@@ -97,27 +97,13 @@ public sealed class NewKvCertificateCommand : NodeProgramCommandBase
             () => Wait(CertificateTool.MakeAsync(Program, path, Flags(), Stop)));
     }
 
-    private List<string> Flags()
-    {
-        List<string> flags = [];
-        void Add(string flag, string? value)
-        {
-            if (value is not null)
-            {
-                flags.AddRange([flag, value]);
-            }
-        }
-
-        void AddIf(bool wanted, string flag) => flags.AddRange(wanted ? [flag] : []);
-
-        AddIf(Authority, "--authority");
-        Add("--signed-by", SignedBy is null ? null : FullPath(SignedBy));
-        Add("--signed-by-key", SignerKey is null ? null : FullPath(SignerKey));
-        Add("--host", HostName is null ? null : string.Join(",", HostName));
-        Add("--common-name", CommonName);
-        Add("--days", ValidDay > 0 ? ValidDay.ToString(CultureInfo.InvariantCulture) : null);
-        AddIf(Pfx, "--pfx");
-        AddIf(Force, "--force");
-        return flags;
-    }
+    private string[] Flags() => new FlagList(
+        ("authority", Authority.IsPresent),
+        ("signed-by", SignedBy is null ? null : FullPath(SignedBy)),
+        ("signed-by-key", SignerKey is null ? null : FullPath(SignerKey)),
+        ("host", HostName),
+        ("common-name", CommonName),
+        ("days", ValidDay > 0 ? ValidDay : null),
+        ("pfx", Pfx.IsPresent),
+        ("force", Force.IsPresent)).ToArguments();
 }

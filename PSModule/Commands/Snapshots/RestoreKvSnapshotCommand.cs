@@ -243,23 +243,12 @@ public sealed class RestoreKvSnapshotCommand : NodeProgramCommandBase
 
     private static bool HasData(string directory) => Directory.Exists(directory) && Directory.EnumerateFileSystemEntries(directory).Any();
 
-    private List<string> DirectoryArguments(string directory)
-    {
-        List<string> arguments = ["--data-dir", directory];
-        void Add(string flag, string? value)
-        {
-            if (value is not null)
-            {
-                arguments.AddRange([flag, value]);
-            }
-        }
-
-        Add("--name", Name);
-        Add("--initial-cluster", InitialCluster is null ? null : string.Join(",", InitialCluster));
-        Add("--initial-cluster-token", Token);
-        Add("--initial-advertise-peer-urls", PeerUrl is null ? null : string.Join(",", PeerUrl));
-        return arguments;
-    }
+    private string[] DirectoryArguments(string directory) => new FlagList(
+        ("data-dir", directory),
+        ("name", Name),
+        ("initial-cluster", InitialCluster),
+        ("initial-cluster-token", Token),
+        ("initial-advertise-peer-urls", PeerUrl)).ToArguments();
 
     /// <summary>Returns the report of kvnode.</summary>
     private string Restore(string directory, IEnumerable<string> identity)

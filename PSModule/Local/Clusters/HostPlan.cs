@@ -12,8 +12,6 @@ namespace Kv.PowerShell.Local;
 internal sealed class HostPlan(
     string folder, string clusterName, int clientPort, int peerPort, string? dataDirectory, string? discovery, string? backupTo)
 {
-    private static readonly UTF8Encoding Utf8 = new(false);
-
     public IEnumerable<KvNodePlan> Write(IReadOnlyList<string> hosts)
     {
         Directory.CreateDirectory(folder);
@@ -24,34 +22,30 @@ internal sealed class HostPlan(
 
     private KvNodePlan WriteHost(string host, string members, string token)
     {
-        var settings = new NodeSettings
+        var directory = dataDirectory ?? $"/var/lib/kv/{clusterName}";
+        var settings = new NodeSettings(host, directory, Url(host, clientPort), Url(host, peerPort))
         {
-            Name = host,
-            DataDirectory = dataDirectory ?? $"/var/lib/kv/{clusterName}",
-            ListenClientUrl = Url("0.0.0.0", clientPort),
-            AdvertiseClientUrl = Url(host, clientPort),
-            ListenPeerUrl = Url("0.0.0.0", peerPort),
-            AdvertisePeerUrl = Url(host, peerPort),
+            ListenUrls = (Url("0.0.0.0", clientPort), Url("0.0.0.0", peerPort)),
             InitialCluster = members,
             Token = token,
-            Discovery = discovery ?? string.Empty,
-            BackupTo = backupTo ?? string.Empty,
+            Discovery = discovery,
+            BackupTo = backupTo,
             Retention = NodeSettings.NewRetention,
         };
         var stem = Path.Combine(folder, string.Concat(host.Select(static c => char.IsLetterOrDigit(c) || c is '.' or '-' ? c : '_')));
         var plan = new KvNodePlan(host, host)
         {
-            ClientUrl = settings.AdvertiseClientUrl,
-            PeerUrl = settings.AdvertisePeerUrl,
+            ClientUrl = settings.ClientUrl,
+            PeerUrl = settings.PeerUrl,
             DataDirectory = settings.DataDirectory,
-            Arguments = settings.Arguments(),
+            Arguments = settings.Flags().ToArguments(),
             ConfigurationPath = stem + ".env",
             EnvironmentFile = stem + ".env",
             ShellScript = stem + ".sh",
             PowerShellScript = stem + ".ps1",
         };
-        File.WriteAllText(plan.EnvironmentFile, string.Join("\n", settings.EnvironmentLines()) + "\n", Utf8);
-        File.WriteAllText(plan.ShellScript, Shell(plan), Utf8);
+        File.WriteAllText(plan.EnvironmentFile, string.Join("\n", settings.Flags().ToVariables()) + "\n");
+        File.WriteAllText(plan.ShellScript, Shell(plan));
 
         // Without a byte order mark, Windows PowerShell reads a script in the ANSI code page.
         File.WriteAllText(plan.PowerShellScript, PowerShell(plan), Encoding.UTF8);

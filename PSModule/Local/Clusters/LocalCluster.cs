@@ -41,7 +41,7 @@ internal sealed class LocalCluster
     public static LocalCluster Create(string folder, string name, int count, string? discovery, bool tls, string? backupTo)
     {
         var ports = FreePorts.Source(count * 2);
-        var file = new ClusterFile { Name = name, Token = NewToken(name), Discovery = discovery ?? string.Empty, Tls = tls, BackupTo = backupTo ?? string.Empty };
+        var file = new ClusterFile { Name = name, Token = NewToken(name), Discovery = discovery, Tls = tls, BackupTo = backupTo };
         file.Retention = NodeSettings.NewRetention;
         for (var i = 0; i < count; i++)
         {
@@ -155,7 +155,7 @@ internal sealed class LocalCluster
     {
         var record = NodeRecord.Read(Path.Combine(Folder, node.Name + ".pid"));
         var isAlive = record is not null && NodeProcess.IsAlive(record);
-        var settings = Settings(node);
+        var settings = Settings(node, Path.Combine(Folder, node.Name + ".kv"));
         var log = Path.Combine(Folder, node.Name + ".log");
         return new KvNode(node.Name, _file.Name, Folder)
         {
@@ -170,25 +170,19 @@ internal sealed class LocalCluster
             DataDirectory = settings.DataDirectory,
             LogPath = log,
             CACertificateFile = Certificates?.AuthorityFile,
-            Arguments = settings.Arguments(),
+            Arguments = settings.Flags().ToArguments(),
         };
     }
 
-    private NodeSettings Settings(ClusterFileNode node) => new()
+    private NodeSettings Settings(ClusterFileNode node, string data) => new(node.Name, data, node.ClientUrl, node.PeerUrl)
     {
-        Name = node.Name,
-        DataDirectory = Path.Combine(Folder, node.Name + ".kv"),
-        ListenClientUrl = node.ClientUrl,
-        AdvertiseClientUrl = node.ClientUrl,
-        ListenPeerUrl = node.PeerUrl,
-        AdvertisePeerUrl = node.PeerUrl,
         InitialCluster = node.Joins ?? _file.InitialCluster ?? Peers(static n => n.Joins is null),
         Joins = node.Joins is not null,
         Token = _file.Token,
         Certificates = Certificates,
         Discovery = _file.Discovery,
         BackupTo = _file.BackupTo,
-        ReplacesClusters = _file.ReplacesClusters ?? [],
+        ReplacesClusters = _file.ReplacesClusters,
         Retention = _file.Retention,
     };
 }

@@ -6,24 +6,13 @@ using System.Linq;
 
 namespace Kv.PowerShell.Local;
 
-internal sealed class NodeSettings
+internal sealed record NodeSettings(string Name, string DataDirectory, string ClientUrl, string PeerUrl)
 {
     /// <summary>The history that a new cluster keeps, as with --join.</summary>
     public const string NewRetention = "auto";
 
-    private const string True = "true";
-
-    public string Name { get; init; } = string.Empty;
-
-    public string DataDirectory { get; init; } = string.Empty;
-
-    public string ListenClientUrl { get; init; } = string.Empty;
-
-    public string AdvertiseClientUrl { get; init; } = string.Empty;
-
-    public string ListenPeerUrl { get; init; } = string.Empty;
-
-    public string AdvertisePeerUrl { get; init; } = string.Empty;
+    /// <summary>The URLs to listen at, if they differ from the advertised ones.</summary>
+    public (string Client, string Peer)? ListenUrls { get; init; }
 
     /// <summary>name=peer-url of every node, comma-separated.</summary>
     public string InitialCluster { get; init; } = string.Empty;
@@ -33,14 +22,14 @@ internal sealed class NodeSettings
 
     public string Token { get; init; } = string.Empty;
 
-    /// <summary>The URL of a discovery token, which replaces the initial cluster; empty for none.</summary>
-    public string Discovery { get; init; } = string.Empty;
+    /// <summary>The URL of a discovery token, which replaces the initial cluster; null for none.</summary>
+    public string? Discovery { get; init; }
 
-    /// <summary>The destination of the cluster's backups; empty for none.</summary>
-    public string BackupTo { get; init; } = string.Empty;
+    /// <summary>The destination of the cluster's backups; null for none.</summary>
+    public string? BackupTo { get; init; }
 
-    /// <summary>The ids that the cluster had before restores, oldest first.</summary>
-    public string[] ReplacesClusters { get; init; } = [];
+    /// <summary>The ids that the cluster had before restores, oldest first; null for none.</summary>
+    public string[]? ReplacesClusters { get; init; }
 
     /// <summary>The history to keep; null for all.</summary>
     public string? Retention { get; init; }
@@ -60,56 +49,33 @@ internal sealed class NodeSettings
         return own.TakeWhile(word => !(isConfigured && word == "--auto-compaction-retention")).Concat(extra);
     }
 
-    public string[] Arguments() =>
+    public FlagList Flags() => new(
     [
-        .. Pairs().SelectMany(static p => p.Value == True ? new[] { "--" + p.Key } : ["--" + p.Key, p.Value]),
-    ];
-
-    public IEnumerable<string> EnvironmentLines() => Pairs()
-        .Select(static p => $"ETCD_{p.Key.ToUpperInvariant().Replace('-', '_')}={p.Value}");
-
-    private IEnumerable<KeyValuePair<string, string>> Pairs() =>
-    [
-        new("name", Name),
-        new("data-dir", DataDirectory),
-        new("listen-client-urls", ListenClientUrl),
-        new("advertise-client-urls", AdvertiseClientUrl),
-        new("listen-peer-urls", ListenPeerUrl),
-        new("initial-advertise-peer-urls", AdvertisePeerUrl),
+        ("name", Name),
+        ("data-dir", DataDirectory),
+        ("listen-client-urls", ListenUrls?.Client ?? ClientUrl),
+        ("advertise-client-urls", ClientUrl),
+        ("listen-peer-urls", ListenUrls?.Peer ?? PeerUrl),
+        ("initial-advertise-peer-urls", PeerUrl),
         .. Cluster(),
-        .. Predecessors(),
-        .. Backup(),
-        .. Tls(),
-        .. Compaction(),
-    ];
+        ("replaces-clusters", ReplacesClusters),
+        ("backup-to", BackupTo),
+        ("cert-file", Certificates?.NodeFile),
+        ("key-file", Certificates?.NodeKeyFile),
+        ("peer-cert-file", Certificates?.PeerFile),
+        ("peer-key-file", Certificates?.PeerKeyFile),
+        ("peer-trusted-ca-file", Certificates?.PeerAuthorityFile),
+        // Only peers need a certificate. Clients such as etcdctl need only the certificate authority.
+        ("peer-client-cert-auth", Certificates is not null),
+        ("auto-compaction-retention", Retention),
+        ("quota-auto-clear", Retention is not null),
+    ]);
 
-    private IEnumerable<KeyValuePair<string, string>> Cluster() => Discovery.Length > 0 && !Joins
-        ? [new("discovery", Discovery)]
-        :
-        [
-            new("initial-cluster", InitialCluster),
-            new("initial-cluster-state", Joins ? "existing" : "new"),
-            new("initial-cluster-token", Token),
-        ];
-
-    private IEnumerable<KeyValuePair<string, string>> Predecessors() =>
-        ReplacesClusters.Length > 0 ? [new("replaces-clusters", string.Join(",", ReplacesClusters))] : [];
-
-    private IEnumerable<KeyValuePair<string, string>> Backup() => BackupTo.Length > 0 ? [new("backup-to", BackupTo)] : [];
-
-    private IEnumerable<KeyValuePair<string, string>> Compaction() =>
-        Retention is null ? [] : [new("auto-compaction-retention", Retention), new("quota-auto-clear", True)];
-
-    /// <summary>Only peers need a certificate. Clients such as etcdctl need only the certificate authority.</summary>
-    private IEnumerable<KeyValuePair<string, string>> Tls() => Certificates is null
-        ? []
-        :
-        [
-            new("cert-file", Certificates.NodeFile),
-            new("key-file", Certificates.NodeKeyFile),
-            new("peer-cert-file", Certificates.PeerFile),
-            new("peer-key-file", Certificates.PeerKeyFile),
-            new("peer-trusted-ca-file", Certificates.PeerAuthorityFile),
-            new("peer-client-cert-auth", True),
+    private (string, object?)[] Cluster() => !string.IsNullOrEmpty(Discovery) && !Joins
+        ? [("discovery", Discovery)]
+        : [
+            ("initial-cluster", InitialCluster),
+            ("initial-cluster-state", Joins ? "existing" : "new"),
+            ("initial-cluster-token", Token),
         ];
 }
