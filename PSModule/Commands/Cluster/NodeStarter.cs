@@ -166,14 +166,8 @@ internal sealed class NodeStarter(KvCommandBase command, string program, IReadOn
         command.Report(new KvNodeException(errorId, category, message) { LogTail = tail }, started.Node);
     }
 
-    internal sealed class StartedNode(KvNode node, NodeRecord record, NodeLog log)
+    internal sealed record StartedNode(KvNode Node, NodeRecord Record, NodeLog Log)
     {
-        public KvNode Node { get; } = node;
-
-        public NodeRecord Record { get; } = record;
-
-        public NodeLog Log { get; } = log;
-
         public bool HasFailed { get; set; }
     }
 }

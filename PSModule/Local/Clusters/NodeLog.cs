@@ -21,8 +21,6 @@ internal sealed class NodeLog
 
     private readonly string _path;
     private readonly Queue<string> _tail = new();
-    private readonly StringBuilder _line = new();
-    private readonly Decoder _decoder = Encoding.UTF8.GetDecoder();
     private long _position;
     private bool _isRemoved;
 
@@ -32,7 +30,7 @@ internal sealed class NodeLog
         if (File.Exists(path))
         {
             // For a link, FileInfo returns the length of the link itself.
-            using var file = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
+            using var file = Open(path);
             _position = file.Length;
         }
     }
@@ -72,8 +70,7 @@ internal sealed class NodeLog
             return null;
         }
 
-        using var lines = new StreamReader(
-            new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete));
+        using var lines = new StreamReader(Open(path));
         string? id = null;
         while (lines.ReadLine() is { } line)
         {
@@ -91,30 +88,16 @@ internal sealed class NodeLog
             return;
         }
 
-        using var file = new FileStream(_path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
-        file.Seek(_position, SeekOrigin.Begin);
-        var bytes = new byte[16 * 1024];
-        var chars = new char[Encoding.UTF8.GetMaxCharCount(bytes.Length)];
-        int read;
-        while ((read = file.Read(bytes, 0, bytes.Length)) > 0)
+        using var file = Open(_path);
+        using var added = new MemoryStream();
+        file.Position = _position;
+        file.CopyTo(added);
+        // The next call reads an incomplete line again.
+        var length = Array.LastIndexOf(added.ToArray(), (byte)'\n') + 1;
+        _position += length;
+        using var lines = new StringReader(Encoding.UTF8.GetString(added.GetBuffer(), 0, length));
+        while (lines.ReadLine() is { } line)
         {
-            _position += read;
-            Take(chars, _decoder.GetChars(bytes, 0, read, chars, 0));
-        }
-    }
-
-    private void Take(char[] chars, int count)
-    {
-        for (var i = 0; i < count; i++)
-        {
-            if (chars[i] != '\n')
-            {
-                _line.Append(chars[i]);
-                continue;
-            }
-
-            var line = _line.ToString().TrimEnd('\r');
-            _line.Clear();
             IsReady |= line.Contains(ReadyMark);
             _isRemoved = line.Contains(RemovalMark) || (_isRemoved && !line.Contains(StartMark));
             _tail.Enqueue(line);
@@ -124,4 +107,7 @@ internal sealed class NodeLog
             }
         }
     }
+
+    private static FileStream Open(string path) =>
+        new(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
 }

@@ -7,18 +7,10 @@ using Newtonsoft.Json;
 
 namespace Kv.PowerShell.Local;
 
-internal sealed class NodeRecord
+// The identity distinguishes the process from a later one with the same pid.
+internal sealed record NodeRecord(
+    [property: JsonProperty("pid")] int Pid, [property: JsonProperty("identity")] string Identity)
 {
-    [JsonProperty("pid")]
-    public int Pid { get; set; }
-
-    /// <summary>Distinguishes the process from a later one with the same pid.</summary>
-    [JsonProperty("identity")]
-    public string Identity { get; set; } = string.Empty;
-
-    [JsonProperty("startedAt")]
-    public DateTime StartedAt { get; set; }
-
     /// <summary>Reads the record at this path. Returns null if it does not exist or is not readable.</summary>
     public static NodeRecord? Read(string path)
     {

@@ -33,17 +33,19 @@ internal static class NodeProcess
         {
             var words = NodeProgram.CommandLine(program, arguments);
             var pid = IsWindows ? StartOnWindows(words, logPath, folder) : StartOnUnix(words, logPath, folder);
-            return new NodeRecord { Pid = pid, Identity = Identity(pid) ?? string.Empty, StartedAt = DateTime.UtcNow };
+            return new NodeRecord(pid, Identity(pid) ?? string.Empty);
         }
         catch (Exception exception) when (exception is Win32Exception or IOException or FormatException)
         {
-            throw new KvNodeException(
-                KvErrorId.NodeStartFailed,
-                ErrorCategory.OpenError,
-                $"'{program}' could not be started: {exception.Message}",
-                exception);
+            throw NotStarted(program, exception);
         }
     }
+
+    public static KvNodeException NotStarted(string program, Exception cause) => new(
+        KvErrorId.NodeStartFailed,
+        ErrorCategory.OpenError,
+        $"'{program}' could not be started: {cause.Message}",
+        cause);
 
     public static bool IsAlive(NodeRecord record) =>
         Identity(record.Pid) is { } identity && string.Equals(identity, record.Identity, StringComparison.Ordinal);

@@ -27,7 +27,7 @@ internal static class NodeTool
         string program, IEnumerable<string> arguments, string errorId, CancellationToken stop)
     {
         using var process = Start(program, arguments);
-        using var killing = stop.Register(() => Kill(process));
+        using var killing = stop.Register(() => ProcessTree.Kill(process));
         var output = process.StandardOutput.ReadToEndAsync();
         var lines = (await process.StandardError.ReadToEndAsync().ConfigureAwait(false)).Split('\n');
         var text = await output.ConfigureAwait(false);
@@ -60,20 +60,7 @@ internal static class NodeTool
         }
         catch (Exception exception) when (exception is Win32Exception or IOException)
         {
-            throw new KvNodeException(
-                KvErrorId.NodeStartFailed, ErrorCategory.OpenError, $"'{program}' could not be started: {exception.Message}", exception);
-        }
-    }
-
-    private static void Kill(Process process)
-    {
-        try
-        {
-            process.Kill();
-        }
-        catch (Exception exception) when (exception is InvalidOperationException or Win32Exception)
-        {
-            // The process has exited, or is exiting.
+            throw NodeProcess.NotStarted(program, exception);
         }
     }
 
@@ -83,12 +70,6 @@ internal static class NodeTool
 }
 
 /// <summary>What a program printed.</summary>
-internal sealed class ToolOutput(string text, string[] warnings, string? point)
-{
-    public string Text { get; } = text;
-
-    public string[] Warnings { get; } = warnings;
-
-    /// <summary>The revision and time that kvnode backup keys has read; null for other commands.</summary>
-    public string? Point { get; } = point;
-}
+/// <param name="Point">The revision and time that kvnode backup keys has read; null for other
+/// commands.</param>
+internal sealed record ToolOutput(string Text, string[] Warnings, string? Point);
