@@ -46,24 +46,13 @@ internal static class SnapshotDownload
     /// <exception cref="KvException">They differ.</exception>
     public static void Verify(Stream file)
     {
-        var length = file.Length - SHA256.HashSizeInBytes;
+        var length = file.Length - SnapshotChecksum.Size;
         if (length <= 0 || length % 512 != 0)
         {
             throw new KvException("the server sent an incomplete snapshot", StatusCode.DataLoss);
         }
 
-        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
-        var buffer = new byte[1 << 20];
-        for (file.Position = 0; file.Position < length;)
-        {
-            var part = buffer.AsSpan(0, (int)Math.Min(length - file.Position, buffer.Length));
-            file.ReadExactly(part);
-            hash.AppendData(part);
-        }
-
-        var stored = new byte[SHA256.HashSizeInBytes];
-        file.ReadExactly(stored);
-        if (!hash.GetHashAndReset().AsSpan().SequenceEqual(stored))
+        if (!SnapshotChecksum.Matches(file))
         {
             throw new KvException("the snapshot was damaged in transit: checksum mismatch", StatusCode.DataLoss);
         }

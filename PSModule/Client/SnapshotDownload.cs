@@ -1,5 +1,4 @@
-// Writes a member's snapshot to a stream in parts. The last 32 bytes are the SHA-256 hash of all previous bytes, which detects a
-// truncated or damaged file.
+// Writes a member's snapshot to a stream in parts. The stream must be readable, for the checksum.
 
 using System;
 using System.IO;
@@ -14,11 +13,6 @@ namespace Kv.PowerShell.Client;
 internal sealed class SnapshotDownload(JsonStream stream) : IDisposable
 {
     private const string Path = "/v3/maintenance/snapshot";
-    private const int HashSize = 32;
-
-    private readonly SHA256 _sha = SHA256.Create();
-    private readonly byte[] _tail = new byte[HashSize];
-    private int _tailSize;
 
     /// <summary>The total size in bytes, known after the first part.</summary>
     public long Total { get; private set; }
@@ -36,11 +30,7 @@ internal sealed class SnapshotDownload(JsonStream stream) : IDisposable
         return new(stream);
     }
 
-    public void Dispose()
-    {
-        stream.Dispose();
-        _sha.Dispose();
-    }
+    public void Dispose() => stream.Dispose();
 
     /// <summary>Writes the next part and returns its size, or 0 after the last part, once the checksum is verified.</summary>
     /// <exception cref="KvException">The stream failed, stalled, or contained invalid data.</exception>
@@ -48,12 +38,11 @@ internal sealed class SnapshotDownload(JsonStream stream) : IDisposable
     {
         if (await ReadAsync(call).ConfigureAwait(false) is not { } piece)
         {
-            Check();
+            Check(file);
             return 0;
         }
 
         Total = Total == 0 ? piece.RemainingBytes + piece.Blob.Length : Total;
-        Hash(piece.Blob);
         file.Write(piece.Blob, 0, piece.Blob.Length);
         return piece.Blob.Length;
     }
@@ -79,21 +68,9 @@ internal sealed class SnapshotDownload(JsonStream stream) : IDisposable
         }
     }
 
-    /// <summary>Hashes all received bytes except the last 32, which may be the checksum.</summary>
-    private void Hash(byte[] piece)
+    private void Check(Stream file)
     {
-        var all = new byte[_tailSize + piece.Length];
-        Buffer.BlockCopy(_tail, 0, all, 0, _tailSize);
-        Buffer.BlockCopy(piece, 0, all, _tailSize, piece.Length);
-        _tailSize = Math.Min(HashSize, all.Length);
-        _sha.TransformBlock(all, 0, all.Length - _tailSize, null, 0);
-        Buffer.BlockCopy(all, all.Length - _tailSize, _tail, 0, _tailSize);
-    }
-
-    private void Check()
-    {
-        _sha.TransformFinalBlock([], 0, 0);
-        if (_tailSize < HashSize || KeyBytes.Compare(_sha.Hash, _tail) != 0)
+        if (!SnapshotChecksum.Matches(file))
         {
             throw new KvProtocolException(
                 $"The snapshot of {stream.Endpoint.Text} is incomplete or damaged: "

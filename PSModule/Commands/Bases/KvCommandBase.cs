@@ -92,6 +92,14 @@ public abstract class KvCommandBase : PSCmdlet, IDisposable
                 ErrorCategory.WriteError,
                 $"'{path}' is a pipe or a device, or a broken link, and cannot be replaced by a file.");
 
+    /// <inheritdoc cref="WriteFile{T}"/>
+    private protected void WriteFile(string path, bool mayReplace, Action<string> write) =>
+        WriteFile(path, mayReplace, part =>
+        {
+            write(part);
+            return part;
+        });
+
     /// <summary>True unless PowerShell reports that the file is not a regular file.</summary>
     private static bool IsRegular(PSObject file)
     {

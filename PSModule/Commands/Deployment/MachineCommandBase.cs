@@ -101,11 +101,7 @@ public abstract class MachineCommandBase : KvCommandBase, IConsole
 
     void IConsole.Pause(TimeSpan time) => Pause(time);
 
-    void IConsole.CreateFile(string path, Action<string> write) => WriteFile(path, false, part =>
-    {
-        write(part);
-        return part;
-    });
+    void IConsole.CreateFile(string path, Action<string> write) => WriteFile(path, false, write);
 
     /// <inheritdoc/>
     protected override void ProcessRecord() => _sessions.AddRange(Session);

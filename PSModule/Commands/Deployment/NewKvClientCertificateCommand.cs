@@ -77,9 +77,6 @@ public sealed class NewKvClientCertificateCommand : MachineCommandBase
         return new KvCertificate(path, key, certificate) { PfxFile = Pfx ? pfx : null };
     }
 
-    private void Save(string path, byte[] bytes) => WriteFile(path, Force, part =>
-    {
-        File.WriteAllBytes(part, bytes);
-        return part;
-    });
+    private void Save(string path, byte[] bytes) =>
+        WriteFile(path, Force, part => File.WriteAllBytes(part, bytes));
 }

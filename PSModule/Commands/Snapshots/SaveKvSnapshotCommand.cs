@@ -35,11 +35,7 @@ public sealed class SaveKvSnapshotCommand : KvReadCommandBase
 
         Try(path, () =>
         {
-            WriteFile(path, Force, part =>
-            {
-                Receive(path, part);
-                return part;
-            });
+            WriteFile(path, Force, part => Receive(path, part));
             WriteObject(FileItem(path));
         });
     }
@@ -47,26 +43,16 @@ public sealed class SaveKvSnapshotCommand : KvReadCommandBase
     private void Receive(string path, string part)
     {
         using var download = Send((client, call) => SnapshotDownload.OpenAsync(client, null, call));
-        using var file = new FileStream(part, FileMode.Create, FileAccess.Write, FileShare.None);
-        ProgressBar? progress = null;
-        try
+        using var file = new FileStream(part, FileMode.Create, FileAccess.ReadWrite, FileShare.None);
+        var size = CopyNext();
+        using var progress = new ProgressBar(this, $"Saving {path}", download.Total);
+        for (; size > 0; size = CopyNext())
         {
-            while (true)
-            {
-                var size = Send((_, call) => download.CopyNextAsync(file, call));
-                if (size == 0)
-                {
-                    WriteVerbose(FormattableString.Invariant($"{path}: {file.Length} bytes, checksum verified."));
-                    return;
-                }
+            progress.Add(size);
+        }
 
-                progress ??= new ProgressBar(this, $"Saving {path}", download.Total);
-                progress.Add(size);
-            }
-        }
-        finally
-        {
-            progress?.Dispose();
-        }
+        WriteVerbose(FormattableString.Invariant($"{path}: {file.Length} bytes, checksum verified."));
+
+        int CopyNext() => Send((_, call) => download.CopyNextAsync(file, call));
     }
 }
