@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Concurrent;
 using System.Collections.Generic;
 using System.Linq;
 using System.Management.Automation;
@@ -10,10 +11,16 @@ using Kv.PowerShell.Errors;
 
 namespace Kv.PowerShell.Commands;
 
+/// <summary>Emits items on a background thread until it is stopped. Emitting waits while the queue is
+/// full.</summary>
+internal delegate Task Producer(Action<object> emit, CancellationToken stop);
+
 /// <summary>Base class of the cmdlets that emit events until stopped. Background producers only fill a bounded queue. The
 /// pipeline thread reads from it and makes all PowerShell calls.</summary>
 public abstract class KvStreamingCommandBase : KvConnectedCommandBase
 {
+    private const int QueueLength = 1024;
+
     private static readonly TimeSpan ProducerEnd = TimeSpan.FromMilliseconds(300);
 
     private readonly List<object> _input = [];
@@ -106,20 +113,20 @@ public abstract class KvStreamingCommandBase : KvConnectedCommandBase
     /// <summary>Returns a producer that adds the items of a watch to the output until it is
     /// stopped.</summary>
     /// <param name="next">Reads the next items.</param>
-    private protected Func<OutputQueue, CancellationToken, Task> Produce<T>(
+    private protected Producer Produce<T>(
         Func<KvCall, T> open, Func<T, KvCall, Task<IEnumerable<object>>> next)
         where T : IDisposable
     {
-        var client = Used.Client;
-        return async (queue, _) =>
+        var timeout = Used.OperationTimeout;
+        return async (emit, stop) =>
         {
-            var call = queue.CallOf(client);
+            var call = new KvCall(timeout, stop, note => emit(note));
             using var watch = open(call);
             while (true)
             {
                 foreach (var item in await next(watch, call).ConfigureAwait(false))
                 {
-                    queue.Add(item);
+                    emit(item);
                 }
             }
         };
@@ -127,17 +134,15 @@ public abstract class KvStreamingCommandBase : KvConnectedCommandBase
 
     /// <summary>Runs the producers and handles their items, until all producers have ended, the handler returns false, or the
     /// user stops the command.</summary>
-    private protected void Pump(
-        IReadOnlyCollection<Func<OutputQueue, CancellationToken, Task>> producers, Func<object, bool> write)
+    private protected void Pump(IReadOnlyCollection<Producer> producers, Func<object, bool> write)
     {
         using var scope = CancellationTokenSource.CreateLinkedTokenSource(Stop);
-        var queue = new OutputQueue(scope.Token);
+        var queue = new BlockingCollection<object>(QueueLength);
         var running = Task.WhenAll(producers.Select(produce => RunAsync(produce, queue, scope.Token)));
-        var completing = running.ContinueWith(
-            _ => queue.Complete(), CancellationToken.None, TaskContinuationOptions.None, TaskScheduler.Default);
+        var completing = running.ContinueWith(_ => queue.CompleteAdding(), TaskScheduler.Default);
         try
         {
-            while (queue.TryTake(out var item) && WriteItem(item, write))
+            while (queue.TryTake(out var item, Timeout.Infinite, scope.Token) && WriteItem(item, write))
             {
             }
 
@@ -177,11 +182,11 @@ public abstract class KvStreamingCommandBase : KvConnectedCommandBase
     }
 
     private static async Task RunAsync(
-        Func<OutputQueue, CancellationToken, Task> produce, OutputQueue queue, CancellationToken stop)
+        Producer produce, BlockingCollection<object> queue, CancellationToken stop)
     {
         try
         {
-            await Task.Run(() => produce(queue, stop), stop).ConfigureAwait(false);
+            await Task.Run(() => produce(item => queue.Add(item, stop), stop), stop).ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
         {
@@ -189,7 +194,7 @@ public abstract class KvStreamingCommandBase : KvConnectedCommandBase
         }
         catch (KvException failure)
         {
-            queue.Fail(failure);
+            queue.Add(failure, stop);
         }
     }
 }

@@ -25,12 +25,12 @@ internal sealed class ChangeBurst(TimeSpan quiet)
 
     /// <summary>Adds this object to the queue at short intervals, so that its reader checks the
     /// time.</summary>
-    public async Task TickAsync(OutputQueue queue, CancellationToken stop)
+    public async Task TickAsync(Action<object> emit, CancellationToken stop)
     {
         while (true)
         {
             await Task.Delay(TickInterval, stop).ConfigureAwait(false);
-            queue.Add(this);
+            emit(this);
         }
     }
 

@@ -82,12 +82,12 @@ public sealed class WaitKvKeyCommand : KvStreamingCommandBase
                 $"The key '{Key}' did not reach the expected state within {TimeoutSec} s."));
         }
 
-        async Task LimitAsync(OutputQueue queue, CancellationToken stop)
+        async Task LimitAsync(Action<object> emit, CancellationToken stop)
         {
             if (GivenTimeout is { } time)
             {
                 await Task.Delay(Durations.Clamp(time - elapsed.Elapsed), stop).ConfigureAwait(false);
-                queue.Add(TooLate);
+                emit(TooLate);
             }
         }
     });

@@ -139,7 +139,7 @@ public sealed class WatchKvKeyCommand : KvStreamingCommandBase
 
     private protected override void Finish()
     {
-        var producers = new List<Func<OutputQueue, CancellationToken, Task>>();
+        var producers = new List<Producer>();
         if (QuietPeriod is { } quiet && _ranges.Count > 0)
         {
             _burst = new ChangeBurst(quiet);
@@ -164,7 +164,7 @@ public sealed class WatchKvKeyCommand : KvStreamingCommandBase
         });
     }
 
-    private Func<OutputQueue, CancellationToken, Task> WatchChanges(KeyRange range)
+    private Producer WatchChanges(KeyRange range)
     {
         var (client, request) = (Used.Client.Core, Request(range));
         return Produce(
@@ -174,7 +174,7 @@ public sealed class WatchKvKeyCommand : KvStreamingCommandBase
     }
 
     /// <summary>Emits the current keys, and returns the producer of their changes.</summary>
-    private Func<OutputQueue, CancellationToken, Task> WriteSnapshot(KeyRange range)
+    private Producer WriteSnapshot(KeyRange range)
     {
         var watch = new StateWatch(Used.Client.Core, Request(range), ReloadAfter.Restore)
         {
