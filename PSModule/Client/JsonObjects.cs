@@ -92,13 +92,7 @@ internal static class JsonObjects
 
                 return result;
             case JArray items:
-                var list = new List<object?>(items.Count);
-                foreach (var item in items)
-                {
-                    list.Add(ToObject(item));
-                }
-
-                return list.ToArray();
+                return items.Select(ToObject).ToArray();
             default:
                 return ((JValue)token).Value;
         }
@@ -129,11 +123,7 @@ internal static class JsonObjects
         Enum member => new JValue(member.ToString()),
         byte or sbyte or short or ushort or int or uint or long =>
             new JValue(Convert.ToInt64(value, CultureInfo.InvariantCulture)),
-        ulong number => new JValue(number),
-        BigInteger number => new JValue(number),
-        float number => new JValue(number),
-        double number => new JValue(number),
-        decimal number => new JValue(number),
+        ulong or BigInteger or float or double or decimal => new JValue(value),
         byte[] bytes => new JValue(Convert.ToBase64String(bytes)),
         SecureString or PSCredential => throw KvValue.Secret(),
         _ when KvValue.Text(value) is { } text => new JValue(text),
@@ -167,13 +157,7 @@ internal static class JsonObjects
 
                 return result;
             case IEnumerable items:
-                var list = new JArray();
-                foreach (var item in items)
-                {
-                    list.Add(ToToken(item, depth - 1));
-                }
-
-                return list;
+                return new JArray(items.Cast<object?>().Select(item => ToToken(item, depth - 1)));
             default:
                 return Properties(PSObject.AsPSObject(value), depth);
         }

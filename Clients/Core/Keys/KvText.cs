@@ -59,16 +59,16 @@ internal static class KvText
         var i = 0;
         while (i < bytes.Length)
         {
-            var length = SequenceLength(bytes, i);
-            if (length == 0)
+            var length = bytes[i] switch { < 0xC0 => 1, < 0xE0 => 2, < 0xF0 => 3, _ => 4 };
+            if (DecodeCharacter(bytes, i, length) is { } character)
             {
-                text.Append((char)(EscapeBase + bytes[i]));
-                i++;
+                text.Append(character);
+                i += length;
             }
             else
             {
-                text.Append(Lenient.GetString(bytes, i, length));
-                i += length;
+                text.Append((char)(EscapeBase + bytes[i]));
+                i++;
             }
         }
 
@@ -103,39 +103,13 @@ internal static class KvText
         bytes.Write(plain, 0, plain.Length);
     }
 
-    /// <summary>Length of the well-formed UTF-8 sequence at i, or 0 (Unicode 15, table 3-7).</summary>
-    private static int SequenceLength(byte[] b, int i)
+    /// <summary>Returns null if these bytes are not one character in UTF-8.</summary>
+    private static string? DecodeCharacter(byte[] bytes, int start, int length)
     {
-        var lead = b[i];
-        return lead switch
-        {
-            < 0x80 => 1,
-            >= 0xC2 and <= 0xDF => Tail(b, i + 1, 0x80, 0xBF, 1) ? 2 : 0,
-            0xE0 => Tail(b, i + 1, 0xA0, 0xBF, 2) ? 3 : 0,
-            0xED => Tail(b, i + 1, 0x80, 0x9F, 2) ? 3 : 0,
-            >= 0xE1 and <= 0xEF => Tail(b, i + 1, 0x80, 0xBF, 2) ? 3 : 0,
-            0xF0 => Tail(b, i + 1, 0x90, 0xBF, 3) ? 4 : 0,
-            >= 0xF1 and <= 0xF3 => Tail(b, i + 1, 0x80, 0xBF, 3) ? 4 : 0,
-            0xF4 => Tail(b, i + 1, 0x80, 0x8F, 3) ? 4 : 0,
-            _ => 0,
-        };
-    }
-
-    private static bool Tail(byte[] b, int i, byte firstLow, byte firstHigh, int count)
-    {
-        if (i + count > b.Length || b[i] < firstLow || b[i] > firstHigh)
-        {
-            return false;
-        }
-
-        for (var k = 1; k < count; k++)
-        {
-            if (b[i + k] < 0x80 || b[i + k] > 0xBF)
-            {
-                return false;
-            }
-        }
-
-        return true;
+        var text = Lenient.GetString(bytes, start, Math.Min(length, bytes.Length - start));
+        // The decoder replaces invalid bytes with U+FFFD, which is also a valid character of three bytes.
+        var isValid = !text.Contains('\uFFFD')
+            || (text.Length == 1 && start + 2 < bytes.Length && bytes[start] == 0xEF);
+        return isValid ? text : null;
     }
 }

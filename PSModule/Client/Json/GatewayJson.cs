@@ -12,7 +12,15 @@ namespace Kv.PowerShell.Client.Json;
 internal static class GatewayJson
 {
     private static readonly UTF8Encoding Utf8 = new(false);
-    private static readonly JsonSerializer Serializer = CreateSerializer();
+    private static readonly JsonSerializer Serializer = new()
+    {
+        NullValueHandling = NullValueHandling.Ignore,
+        DefaultValueHandling = DefaultValueHandling.Ignore,
+        // The default header is shared.
+        ObjectCreationHandling = ObjectCreationHandling.Replace,
+        ContractResolver = new GatewayNames(),
+        Converters = { new Int64TextConverter() },
+    };
 
     public static byte[] Write(object body)
     {
@@ -54,57 +62,21 @@ internal static class GatewayJson
             throw new KvProtocolException(message, exception) { Endpoint = endpoint.Text };
         }
     }
-
-    private static JsonSerializer CreateSerializer()
-    {
-        var serializer = new JsonSerializer
-        {
-            NullValueHandling = NullValueHandling.Ignore,
-            DefaultValueHandling = DefaultValueHandling.Ignore,
-            // The default header is shared.
-            ObjectCreationHandling = ObjectCreationHandling.Replace,
-            ContractResolver = new GatewayNames(),
-            MissingMemberHandling = MissingMemberHandling.Ignore,
-        };
-        serializer.Converters.Add(new Int64TextConverter());
-        return serializer;
-    }
 }
 
 /// <summary>The gateway sends 64-bit integers as decimal strings, because many readers lose digits of JSON numbers above 2^53.
-/// This converter reads both forms.</summary>
+/// The serializer reads both forms by itself.</summary>
 internal sealed class Int64TextConverter : JsonConverter
 {
+    public override bool CanRead => false;
+
     public override bool CanConvert(Type objectType) =>
         objectType == typeof(long) || objectType == typeof(ulong) || objectType == typeof(long?);
 
     public override void WriteJson(JsonWriter writer, object? value, JsonSerializer serializer) =>
         writer.WriteValue(Convert.ToString(value, CultureInfo.InvariantCulture));
 
-    public override object? ReadJson(JsonReader reader, Type objectType, object? existingValue, JsonSerializer serializer)
-    {
-        if (reader.TokenType == JsonToken.Null)
-        {
-            return objectType == typeof(long?) ? null : Zero(objectType);
-        }
-
-        if (reader.TokenType is not (JsonToken.Integer or JsonToken.String))
-        {
-            throw new JsonSerializationException($"Expected a 64-bit integer at {reader.Path}.");
-        }
-
-        var text = Convert.ToString(reader.Value, CultureInfo.InvariantCulture);
-        if (objectType == typeof(ulong))
-        {
-            return ulong.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var id)
-                ? id
-                : throw new JsonSerializationException($"'{text}' at {reader.Path} is not an unsigned 64-bit integer.");
-        }
-
-        return long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number)
-            ? number
-            : throw new JsonSerializationException($"'{text}' at {reader.Path} is not a 64-bit integer.");
-    }
-
-    private static object Zero(Type type) => type == typeof(ulong) ? 0UL : 0L;
+    public override object? ReadJson(
+        JsonReader reader, Type objectType, object? existingValue, JsonSerializer serializer) =>
+        throw new NotSupportedException();
 }
