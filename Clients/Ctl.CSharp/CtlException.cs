@@ -18,5 +18,20 @@ internal sealed class CtlException(ExitCode code, string message, Exception? cau
 {
     public ExitCode Code { get; } = code;
 
+    /// <summary>Runs a parser, and reports its <see cref="FormatException"/> as the user's mistake.</summary>
+    /// <param name="describe">Builds the message from the parser's reason.</param>
+    public static T Parse<T>(
+        Func<T> parse, Func<string, string>? describe = null, ExitCode code = ExitCode.BadArguments)
+    {
+        try
+        {
+            return parse();
+        }
+        catch (FormatException problem)
+        {
+            throw new CtlException(code, describe?.Invoke(problem.Message) ?? problem.Message, problem);
+        }
+    }
+
     public static ExitCode CodeOf(KvException problem) => problem is CtlException own ? own.Code : ExitCode.Error;
 }

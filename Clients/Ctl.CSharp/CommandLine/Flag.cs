@@ -56,15 +56,8 @@ internal sealed class Flag<T>(string name, string help, T value, Func<string, T>
 
     /// <param name="source">The flag or variable, for errors.</param>
     /// <exception cref="CtlException">The value is invalid.</exception>
-    public T Parse(string text, string source)
-    {
-        try
-        {
-            return parse(text);
-        }
-        catch (FormatException problem)
-        {
-            throw new CtlException(ExitCode.Error, $"invalid argument {GoText.Quote(text)} for {source}: {problem.Message}", problem);
-        }
-    }
+    public T Parse(string text, string source) => CtlException.Parse(
+        () => parse(text),
+        why => $"invalid argument {GoText.Quote(text)} for {source}: {why}",
+        ExitCode.Error);
 }

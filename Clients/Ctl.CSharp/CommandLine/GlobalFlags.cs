@@ -150,7 +150,7 @@ internal sealed class GlobalFlags
         var yields = !_identity.IsGiven(parsed) && (HasSecret(parsed) || IsCertificateLogin(parsed));
         return yields || source.Length == 0
             ? null
-            : Connector.Checked(() => new IdentitySource(source, Value(parsed, _audience)));
+            : CtlException.Parse(() => new IdentitySource(source, Value(parsed, _audience)));
     }
 
     public TimeSpan CommandTimeout(ParseResult parsed) => Value(parsed, _commandTimeout);

@@ -16,7 +16,7 @@ internal sealed class CompactionCommand : CtlCommand
     public override async Task RunAsync(Invocation run)
     {
         Invocation.Require(run.Words.Length == 1, "compaction command needs 1 argument");
-        var revision = LeaseId.Number(() => GoText.ParseInteger(run.Words[0]), "{0}", ExitCode.Error);
+        var revision = CtlException.Parse(() => GoText.ParseInteger(run.Words[0]), code: ExitCode.Error);
         using var connection = await run.ConnectAsync();
         await connection.WriteAsync(
             Rpc.Compact, new CompactionRequest { Revision = revision, Physical = run.Get(_physical) }, run.Get(_physical) ? run.Unlimited : null);

@@ -2,6 +2,7 @@ using System.Globalization;
 using Google.Protobuf;
 using Kv.Ctl.Output;
 using Kv.Node.Protos;
+using static Kv.Node.Protos.Compare.Types;
 
 namespace Kv.Ctl.Commands;
 
@@ -11,69 +12,45 @@ internal static class Comparison
     /// <exception cref="CtlException">The line is not a comparison.</exception>
     public static Compare Parse(string line)
     {
-        var open = line.IndexOf('(', StringComparison.Ordinal);
-        var target = open < 0 ? "" : line[..open];
-        ByteString key, value;
-        string result;
-        try
+        var (target, key, result, value) = CtlException.Parse(
+            () => Split(line), _ => $"malformed comparison: {line}", ExitCode.InvalidInput);
+        var relation = result switch
         {
-            var rest = open < 0 ? throw new FormatException("no parenthesis") : line[(open + 1)..].TrimStart();
-            (key, rest) = Quoted(rest);
-            rest = rest.TrimStart() is [')', .. var after] ? after.TrimStart() : throw new FormatException("no closing parenthesis");
-            var end = rest.IndexOf(' ', StringComparison.Ordinal);
-            result = end < 0 ? throw new FormatException("no value") : rest[..end];
-            (value, _) = Quoted(rest[end..].TrimStart());
-        }
-        catch (FormatException problem)
-        {
-            throw new CtlException(
-                ExitCode.InvalidInput, $"malformed comparison: {line}", problem);
-        }
-
-        var compare = new Compare
-        {
-            Key = key,
-            Result = result switch
-            {
-                "=" => Compare.Types.CompareResult.Equal,
-                "!=" => Compare.Types.CompareResult.NotEqual,
-                ">" => Compare.Types.CompareResult.Greater,
-                "<" => Compare.Types.CompareResult.Less,
-                _ => throw new CtlException(ExitCode.InvalidInput, $"malformed comparison: {line}; expected =, !=, > or <"),
-            },
+            "=" => CompareResult.Equal,
+            "!=" => CompareResult.NotEqual,
+            ">" => CompareResult.Greater,
+            "<" => CompareResult.Less,
+            _ => throw Invalid($"malformed comparison: {line}; expected =, !=, > or <"),
         };
-        switch (target)
+        Compare compare = target switch
         {
-            case "ver" or "version":
-                compare.Target = Compare.Types.CompareTarget.Version;
-                compare.Version = Number();
-                break;
-            case "c" or "create":
-                compare.Target = Compare.Types.CompareTarget.Create;
-                compare.CreateRevision = Number();
-                break;
-            case "m" or "mod":
-                compare.Target = Compare.Types.CompareTarget.Mod;
-                compare.ModRevision = Number();
-                break;
-            case "val" or "value":
-                compare.Target = Compare.Types.CompareTarget.Value;
-                compare.Value = value;
-                break;
-            case "lease":
-                compare.Target = Compare.Types.CompareTarget.Lease;
-                compare.Lease = Number(NumberStyles.AllowHexSpecifier);
-                break;
-            default:
-                throw new CtlException(ExitCode.InvalidInput, $"malformed comparison: {line} (unknown target {target})");
-        }
-
+            "ver" or "version" => new() { Target = CompareTarget.Version, Version = Number() },
+            "c" or "create" => new() { Target = CompareTarget.Create, CreateRevision = Number() },
+            "m" or "mod" => new() { Target = CompareTarget.Mod, ModRevision = Number() },
+            "val" or "value" => new() { Target = CompareTarget.Value, Value = value },
+            "lease" => new() { Target = CompareTarget.Lease, Lease = Number(NumberStyles.AllowHexSpecifier) },
+            _ => throw Invalid($"malformed comparison: {line} (unknown target {target})"),
+        };
+        (compare.Key, compare.Result) = (key, relation);
         return compare;
 
         long Number(NumberStyles style = NumberStyles.AllowLeadingSign) =>
             long.TryParse(value.ToStringUtf8(), style, CultureInfo.InvariantCulture, out var number)
                 ? number
-                : throw new CtlException(ExitCode.InvalidInput, $"invalid txn compare request: {line}");
+                : throw Invalid($"invalid txn compare request: {line}");
+    }
+
+    private static (string Target, ByteString Key, string Result, ByteString Value) Split(string line)
+    {
+        var open = line.IndexOf('(', StringComparison.Ordinal);
+        var rest = open < 0 ? throw new FormatException("no parenthesis") : line[(open + 1)..].TrimStart();
+        (var key, rest) = Quoted(rest);
+        rest = rest.TrimStart() is [')', .. var after]
+            ? after.TrimStart()
+            : throw new FormatException("no closing parenthesis");
+        var end = rest.IndexOf(' ', StringComparison.Ordinal);
+        var result = end < 0 ? throw new FormatException("no value") : rest[..end];
+        return (line[..open], key, result, Quoted(rest[end..].TrimStart()).Value);
     }
 
     private static (ByteString Value, string Remainder) Quoted(string text)
@@ -86,4 +63,6 @@ internal static class Comparison
         var (value, length) = GoText.Unquote(text);
         return (ByteString.CopyFrom(value), text[length..]);
     }
+
+    private static CtlException Invalid(string message) => new(ExitCode.InvalidInput, message);
 }

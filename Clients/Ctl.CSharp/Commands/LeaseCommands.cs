@@ -10,7 +10,7 @@ internal sealed class LeaseGrantCommand() : CtlCommand("grant", "Creates a lease
     public override async Task RunAsync(Invocation run)
     {
         Invocation.Require(run.Words.Length == 1, "lease grant command needs TTL argument");
-        var seconds = LeaseId.Number(() => GoText.ParseInteger(run.Words[0]), "bad TTL ({0})");
+        var seconds = CtlException.Parse(() => GoText.ParseInteger(run.Words[0]), why => $"bad TTL ({why})");
         using var connection = await run.ConnectAsync();
         var response = await LeaseId.ExplainAsync("grant", connection.WriteAsync(Rpc.LeaseGrant, new LeaseGrantRequest { TTL = seconds }));
         run.Print(Reply.Of(
@@ -170,20 +170,6 @@ internal static class LeaseId
     }
 
     /// <exception cref="CtlException">The text is not an id.</exception>
-    public static long Parse(string text) => Number(() => GoText.ParseLease(text), "bad lease ID arg ({0}), expecting ID in Hex");
-
-    /// <param name="parse">Parses it, or throws a <see cref="FormatException"/>.</param>
-    /// <param name="message">The error, with {0} for the reason.</param>
-    /// <exception cref="CtlException">The text is not a number.</exception>
-    public static T Number<T>(Func<T> parse, string message, ExitCode code = ExitCode.BadArguments)
-    {
-        try
-        {
-            return parse();
-        }
-        catch (FormatException problem)
-        {
-            throw new CtlException(code, message.Replace("{0}", problem.Message, StringComparison.Ordinal), problem);
-        }
-    }
+    public static long Parse(string text) => CtlException.Parse(
+        () => GoText.ParseLease(text), why => $"bad lease ID arg ({why}), expecting ID in Hex");
 }

@@ -139,7 +139,7 @@ internal sealed class MoveLeaderCommand() : CtlCommand("move-leader", "Transfers
     public override async Task RunAsync(Invocation run)
     {
         Invocation.Require(run.Words.Length == 1, "move-leader command needs 1 argument");
-        var target = LeaseId.Number(() => GoText.ParseMember(run.Words[0]), "{0}");
+        var target = CtlException.Parse(() => GoText.ParseMember(run.Words[0]));
         using var connection = await run.ConnectAsync();
         await Connector.FindClusterAsync(connection.Settings);
         foreach (var endpoint in connection.Endpoints)
@@ -166,7 +166,8 @@ internal static class MemberId
     public static ulong Parse(string[] words)
     {
         Invocation.Require(words.Length == 1, "member ID is not provided");
-        return LeaseId.Number(() => GoText.ParseMember(words[0]), "bad member ID arg ({0}), expecting ID in Hex");
+        return CtlException.Parse(
+            () => GoText.ParseMember(words[0]), why => $"bad member ID arg ({why}), expecting ID in Hex");
     }
 
     /// <exception cref="CtlException">There are no URLs.</exception>

@@ -31,16 +31,8 @@ internal sealed class PutCommand : CtlCommand
         var ignoresValue = run.Get(_ignoreValue);
         Invocation.Require(words.Length > (hasInput || ignoresValue ? 0 : 1), "put command needs 1 argument and input from stdin or 2 arguments");
         Invocation.Require(!ignoresValue || words.Length == 1, "put command needs only 1 argument when 'ignore-value' is set");
-        long lease;
-        try
-        {
-            lease = GoText.ParseLease(run.Get(_lease));
-        }
-        catch (FormatException problem)
-        {
-            throw new CtlException(ExitCode.BadArguments, $"bad lease ID ({problem.Message}), expecting ID in Hex", problem);
-        }
-
+        var lease = CtlException.Parse(
+            () => GoText.ParseLease(run.Get(_lease)), why => $"bad lease ID ({why}), expecting ID in Hex");
         var value = ByteString.Empty;
         if (!ignoresValue)
         {

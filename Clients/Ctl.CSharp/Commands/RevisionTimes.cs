@@ -65,19 +65,9 @@ internal static class RevisionTimes
         }
         catch (FormatException)
         {
-            return ParseTime(text);
-        }
-    }
-
-    private static DateTimeOffset ParseTime(string text)
-    {
-        try
-        {
-            return TimeText.Parse(text, TimeZoneInfo.Local, "2026-05-01T10:00:00Z, 10:00 or 15m (ago)");
-        }
-        catch (FormatException problem)
-        {
-            throw new CtlException(ExitCode.BadArguments, $"invalid time \"{text}\": {problem.Message}");
+            return CtlException.Parse(
+                () => TimeText.Parse(text, TimeZoneInfo.Local, "2026-05-01T10:00:00Z, 10:00 or 15m (ago)"),
+                why => $"invalid time \"{text}\": {why}");
         }
     }
 }

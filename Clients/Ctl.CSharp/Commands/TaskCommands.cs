@@ -126,15 +126,5 @@ internal static class TaskArguments
     }
 
     /// <exception cref="CtlException">An argument is invalid.</exception>
-    public static T Parse<T>(Func<T> parse)
-    {
-        try
-        {
-            return parse();
-        }
-        catch (FormatException problem)
-        {
-            throw new CtlException(ExitCode.BadArguments, KeyText.Printable(problem.Message), problem);
-        }
-    }
+    public static T Parse<T>(Func<T> parse) => CtlException.Parse(parse, KeyText.Printable);
 }

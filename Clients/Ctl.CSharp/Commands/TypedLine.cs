@@ -16,15 +16,9 @@ internal static class TypedLine
             int length;
             if (rest[0] == '"')
             {
-                try
-                {
-                    (var bytes, length) = GoText.Unquote(rest);
-                    words.Add(KvText.Decode(bytes));
-                }
-                catch (FormatException problem)
-                {
-                    throw new CtlException(ExitCode.InvalidInput, problem.Message, problem);
-                }
+                (var bytes, length) =
+                    CtlException.Parse(() => GoText.Unquote(rest), code: ExitCode.InvalidInput);
+                words.Add(KvText.Decode(bytes));
             }
             else if (rest[0] == '\'')
             {

@@ -10,7 +10,7 @@ internal static class Connector
     /// <exception cref="CtlException">The login failed, or a setting is invalid.</exception>
     public static async Task<Connection> OpenAsync(ClientSettings settings)
     {
-        var connection = Checked(() => new Connection(settings with
+        var connection = CtlException.Parse(() => new Connection(settings with
         {
             Logger = new Warnings(),
             OnSlowDial = endpoint => Console.Error.WriteLine(
@@ -39,7 +39,7 @@ internal static class Connector
     {
         if (settings is { Cluster.IsSurveyed: false, Endpoints.Count: > 1 })
         {
-            using var connection = Checked(() => new Connection(settings));
+            using var connection = CtlException.Parse(() => new Connection(settings));
             // The command reports the failure of each endpoint.
             await connection.Core.Members.SearchAsync();
         }
@@ -47,7 +47,7 @@ internal static class Connector
 
     /// <summary>Creates a client for the HTTP APIs. Its requests have no time limit.</summary>
     /// <exception cref="CtlException">A certificate file is invalid.</exception>
-    public static HttpClient CreateHttpClient(ClientSettings settings, Endpoint endpoint) => Checked(() =>
+    public static HttpClient CreateHttpClient(ClientSettings settings, Endpoint endpoint)
     {
         var handler = new SocketsHttpHandler
         {
@@ -58,29 +58,18 @@ internal static class Connector
                 ? Sockets.ConnectAsync(context.DnsEndPoint.Host, context.DnsEndPoint.Port, stop)
                 : Sockets.ConnectAsync(endpoint, stop)), ownsSocket: true),
             // Without a reason, .NET would only report that a callback has refused the certificate.
-            SslOptions = ClientTls.Read(settings, (_, _, errors) => throw new AuthenticationException($"the certificate is invalid: {errors}")),
+            SslOptions = CtlException.Parse(() => ClientTls.Read(
+                settings,
+                (_, _, errors) => throw new AuthenticationException($"the certificate is invalid: {errors}"))),
         };
         return new HttpClient(handler) { Timeout = Timeout.InfiniteTimeSpan };
-    });
+    }
 
     /// <summary>Call this before a request that contains a user's new password.</summary>
     /// <exception cref="CtlException">The password would cross the network unencrypted.</exception>
-    public static void RequirePrivate(ClientSettings settings) => Checked(() =>
+    public static void RequirePrivate(ClientSettings settings) => CtlException.Parse(() =>
     {
         settings.RequirePrivate(settings.ParseEndpoints(), "the new password");
         return true;
     });
-
-    /// <summary>Reports an invalid endpoint or certificate file as a mistake in the arguments.</summary>
-    public static T Checked<T>(Func<T> create)
-    {
-        try
-        {
-            return create();
-        }
-        catch (FormatException problem)
-        {
-            throw new CtlException(ExitCode.BadArguments, problem.Message, problem);
-        }
-    }
 }

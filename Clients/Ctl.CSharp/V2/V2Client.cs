@@ -18,7 +18,7 @@ internal sealed class V2Client : IDisposable
     {
         _settings = settings;
         _members = [..
-            from endpoint in Connector.Checked(settings.ParseEndpoints)
+            from endpoint in CtlException.Parse(settings.ParseEndpoints)
             select (endpoint, Connector.CreateHttpClient(settings, endpoint))];
         if (settings.User.Length > 0)
         {
