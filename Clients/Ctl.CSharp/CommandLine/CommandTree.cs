@@ -27,7 +27,7 @@ internal static class CommandTree
         ("member", () => new CommandGroup(
             "member", "Manages the members of the cluster.", new MemberListCommand(), new MemberAddCommand(),
             new MemberRemoveCommand(), new MemberUpdateCommand(), new MemberPromoteCommand())),
-        ("endpoint", () => new EndpointGroup()),
+        ("endpoint", EndpointCommand.CreateGroup),
         ("alarm", () => new CommandGroup("alarm", "Manages alarms.", new AlarmCommand("list"), new AlarmCommand("disarm"))),
         ("defrag", () => new DefragCommand()),
         ("move-leader", () => new MoveLeaderCommand()),
@@ -59,20 +59,10 @@ internal static class CommandTree
     /// <summary>Creates the commands that these arguments may mean, or all if there is no such command.</summary>
     public static Command Create(GlobalFlags global, IReadOnlyList<string> arguments)
     {
-        var root = new Command(Application.Name, "A command-line client for Kv and etcd.");
-        foreach (var flag in global.All)
-        {
-            flag.Recursive = true;
-            root.Options.Add(flag);
-        }
-
         // A command can be shortened.
         var possible = Commands.Where(command => arguments.Any(word => word.Length > 0 && command.Name.StartsWith(word, StringComparison.Ordinal))).ToList();
-        foreach (var (_, create) in possible.Count > 0 ? possible : [.. Commands])
-        {
-            root.Subcommands.Add(create());
-        }
-
-        return root;
+        var commands = (possible.Count > 0 ? possible : [.. Commands]).Select(command => command.Create());
+        return new CommandGroup(Application.Name, "A command-line client for Kv and etcd.", commands)
+            .With(global.All);
     }
 }

@@ -79,12 +79,24 @@ internal abstract class CtlCommand(string name, string help, string usage = "") 
 /// <summary>A command that only groups others.</summary>
 internal sealed class CommandGroup : Command
 {
-    public CommandGroup(string name, string help, params Command[] commands)
+    public CommandGroup(string name, string help, params IEnumerable<Command> commands)
         : base(name, help)
     {
         foreach (var command in commands)
         {
             Subcommands.Add(command);
         }
+    }
+
+    /// <summary>Adds flags that apply to all commands of the group.</summary>
+    public CommandGroup With(params IEnumerable<Flag> flags)
+    {
+        foreach (var flag in flags)
+        {
+            flag.Recursive = true;
+            Options.Add(flag);
+        }
+
+        return this;
     }
 }

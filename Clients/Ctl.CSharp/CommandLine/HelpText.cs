@@ -66,11 +66,7 @@ internal static class HelpText
     {
         var all = rows.ToList();
         var width = all.Max(row => row.Name.Length) + 2;
-        foreach (var (name, help) in all)
-        {
-            output.Line($"{name.PadRight(width)}{help}");
-        }
-
+        output.Lines(all.Select(row => row.Name.PadRight(width) + row.Help));
         output.Line();
     }
 }

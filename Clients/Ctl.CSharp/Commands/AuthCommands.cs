@@ -317,13 +317,12 @@ internal static class RoleReply
     });
 
     /// <summary>Creates the reply for a list of users or roles.</summary>
-    public static Reply OfNames(IMessage response, ResponseHeader header, string field, IReadOnlyList<string> names) => Reply.Of(response, header, output =>
-    {
-        foreach (var name in names)
-        {
-            output.Line(name);
-        }
-    }, fields => fields.Field(field, string.Join(' ', names.Select(GoText.Quote))));
+    public static Reply OfNames(IMessage response, ResponseHeader header, string field, IReadOnlyList<string> names) =>
+        Reply.Of(
+            response,
+            header,
+            output => output.Lines(names),
+            fields => fields.Field(field, string.Join(' ', names.Select(GoText.Quote))));
 
     /// <exception cref="CtlException">The arguments are invalid.</exception>
     public static (ByteString Key, ByteString End) Range(Invocation run, string[] words, bool isPrefix, bool isFromKey)

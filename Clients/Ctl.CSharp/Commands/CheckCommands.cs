@@ -83,11 +83,7 @@ internal abstract class LoadCheckCommand : CtlCommand
         }
 
         run.Output.Line("FAIL: too many errors");
-        foreach (var (error, count) in load.Errors)
-        {
-            run.Output.Line($"FAIL: ERROR({error}) -> {count}");
-        }
-
+        run.Output.Lines(load.Errors.Select(error => $"FAIL: ERROR({error.Key}) -> {error.Value}"));
         return false;
     }
 }

@@ -32,7 +32,7 @@ internal sealed class DiffCommand : CtlCommand
         var changes = old.Keys.Union(current.Keys)
             .Select(key => (Old: old.GetValueOrDefault(key), New: current.GetValueOrDefault(key)))
             .Where(change => change.Old?.Value != change.New?.Value)
-            .OrderBy(change => (change.Old ?? change.New)!.Key.ToByteArray(), KeyOrder)
+            .OrderBy(change => (change.Old ?? change.New)!.Key.ToByteArray(), KeyBytes.Order)
             .ToList();
         run.Print(new Reply
         {
@@ -58,8 +58,6 @@ internal sealed class DiffCommand : CtlCommand
             })),
         });
     }
-
-    private static Comparer<byte[]> KeyOrder { get; } = Comparer<byte[]>.Create((one, other) => one.AsSpan().SequenceCompareTo(other));
 
     private static void Line(Out output, string sign, KeyValue? pair, Color color)
     {

@@ -11,25 +11,19 @@ using Kv.Node.V2;
 
 namespace Kv.Ctl.Commands;
 
-/// <summary>The group of commands, with their common flag.</summary>
-internal sealed class EndpointGroup : Command
-{
-    public EndpointGroup()
-        : base("endpoint", "Shows the state of members.")
-    {
-        var cluster = Flag.Switch("cluster", "Use the endpoints of all members instead of --endpoints.");
-        cluster.Recursive = true;
-        Options.Add(cluster);
-        Subcommands.Add(new EndpointHealthCommand(cluster));
-        Subcommands.Add(new EndpointStatusCommand(cluster));
-        Subcommands.Add(new EndpointHashCommand(cluster));
-    }
-}
-
 /// <summary>A command that sends a separate request to each member.</summary>
 internal abstract class EndpointCommand(string name, string help, Flag<bool> cluster) : CtlCommand(name, help)
 {
     public override IReadOnlyList<OutputFormat> Missing => [OutputFormat.Protobuf];
+
+    /// <summary>Creates the group of commands, with their common flag.</summary>
+    public static Command CreateGroup()
+    {
+        var all = Flag.Switch("cluster", "Use the endpoints of all members instead of --endpoints.");
+        Command[] commands =
+            [new EndpointHealthCommand(all), new EndpointStatusCommand(all), new EndpointHashCommand(all)];
+        return new CommandGroup("endpoint", "Shows the state of members.", commands).With(all);
+    }
 
     /// <summary>Returns the settings for a connection to each member.</summary>
     protected async Task<IReadOnlyList<ClientSettings>> MembersAsync(Invocation run)

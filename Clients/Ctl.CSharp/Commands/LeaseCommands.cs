@@ -85,10 +85,7 @@ internal sealed class LeaseListCommand() : CtlCommand("list", "Lists all leases.
         run.Print(Reply.Of(response, response.Header, output =>
         {
             output.Line($"found {response.Leases.Count} leases");
-            foreach (var lease in response.Leases)
-            {
-                output.Line($"{lease.ID:x16}");
-            }
+            output.Lines(response.Leases.Select(lease => $"{lease.ID:x16}"));
         }, fields =>
         {
             foreach (var lease in response.Leases)

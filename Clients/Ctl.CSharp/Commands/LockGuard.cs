@@ -63,9 +63,7 @@ internal static partial class LockGuard
         using var process = Subprocess.Start(program, new Dictionary<string, string>(), hasInput: true);
         var exit = process.WaitForExitAsync();
         var tree = new ProcessTree(process.Id, exit);
-        var closed = Task.Factory.StartNew(
-            () => WaitForEnd(descriptor, tree), CancellationToken.None, TaskCreationOptions.LongRunning,
-            TaskScheduler.Default);
+        var closed = Background.RunOnThread(() => WaitForEnd(descriptor, tree));
         using (PosixSignalRegistration.Create(PosixSignal.SIGCHLD, _ => tree.ReapOrphans()))
         {
             // An orphan may have ended before the registration.

@@ -93,7 +93,7 @@ internal static class NodeProgram
             : ProgramStart.Of(Find("kvnode"), arguments);
         start.RedirectStandardOutput = true;
         start.RedirectStandardError = true;
-        using var process = Start(start);
+        using var process = Subprocess.Start(start, start.FileName);
         var error = process.StandardError.ReadToEndAsync();
         var output = await process.StandardOutput.ReadToEndAsync();
         await process.WaitForExitAsync();
@@ -104,16 +104,4 @@ internal static class NodeProgram
 
     private static string Find(string name) => ProgramPath.Find(name) ?? throw new CtlException(
         ExitCode.Error, $"this command needs {name}, which is neither in {AppContext.BaseDirectory} nor in the PATH");
-
-    private static Process Start(ProcessStartInfo start)
-    {
-        try
-        {
-            return Process.Start(start)!;
-        }
-        catch (Win32Exception problem)
-        {
-            throw new CtlException(ExitCode.Error, $"cannot run {start.FileName}: {problem.Message}", problem);
-        }
     }
-}

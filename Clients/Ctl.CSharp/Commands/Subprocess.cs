@@ -27,19 +27,25 @@ internal static class Subprocess
     {
         var start = Prepare(program, variables);
         start.RedirectStandardInput = !hasInput;
+        var process = Start(start, program[0]);
+        if (!hasInput)
+        {
+            process.StandardInput.Close();
+        }
+
+        return process;
+    }
+
+    /// <exception cref="CtlException">The program cannot be started.</exception>
+    public static Process Start(ProcessStartInfo start, string name)
+    {
         try
         {
-            var process = Process.Start(start)!;
-            if (!hasInput)
-            {
-                process.StandardInput.Close();
-            }
-
-            return process;
+            return Process.Start(start)!;
         }
         catch (Win32Exception problem)
         {
-            throw new CtlException(ExitCode.Error, $"cannot run {program[0]}: {problem.Message}", problem);
+            throw new CtlException(ExitCode.Error, $"cannot run {name}: {problem.Message}", problem);
         }
     }
 

@@ -41,21 +41,9 @@ internal sealed class TransactionCommand : CtlCommand
         using var input = StandardInput.OpenData(run.Global.RequestBytesMax(run.Parsed)).AsText();
         var lines = 0;
         var request = new TxnRequest();
-        foreach (var line in Part("compares:"))
-        {
-            request.Compare.Add(Comparison.Parse(line));
-        }
-
-        foreach (var line in Part("success requests (get, put, del):"))
-        {
-            request.Success.Add(Operation(run, line));
-        }
-
-        foreach (var line in Part("failure requests (get, put, del):"))
-        {
-            request.Failure.Add(Operation(run, line));
-        }
-
+        request.Compare.Add(Part("compares:").Select(Comparison.Parse));
+        request.Success.Add(Part("success requests (get, put, del):").Select(line => Operation(run, line)));
+        request.Failure.Add(Part("failure requests (get, put, del):").Select(line => Operation(run, line)));
         var response = await connection.WriteAsync(Rpc.Txn, request, comment: run.Get(_comment));
         run.Print(KeyReplies.Of(response));
 
@@ -90,7 +78,11 @@ internal sealed class TransactionCommand : CtlCommand
     private static RequestOp Operation(Invocation run, string line)
     {
         var words = TypedLine.Split(line);
-        Command(words.Length > 1, line);
+        if (words.Length < 2)
+        {
+            throw new CtlException(ExitCode.InvalidInput, $"invalid txn compare request: {line}");
+        }
+
         var global = new GlobalFlags();
         var root = CommandTree.Create(global, words[..1]);
         try
@@ -109,14 +101,6 @@ internal sealed class TransactionCommand : CtlCommand
         catch (CtlException problem) when (problem.Code == ExitCode.Error)
         {
             throw Invalid(line);
-        }
-    }
-
-    private static void Command(bool isValid, string line)
-    {
-        if (!isValid)
-        {
-            throw new CtlException(ExitCode.InvalidInput, $"invalid txn compare request: {line}");
         }
     }
 

@@ -74,7 +74,7 @@ internal static class KeyReplies
         _ => Of(response.ResponseRange),
     };
 
-    private static void Pairs(Out output, IEnumerable<KeyValue> pairs, bool hasKeys = true)
+    public static void Pairs(Out output, IEnumerable<KeyValue> pairs, bool hasKeys = true)
     {
         foreach (var pair in pairs)
         {

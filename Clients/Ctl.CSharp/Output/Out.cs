@@ -27,6 +27,14 @@ internal sealed class Out(Stream stream, bool isHex = false, bool hasColor = fal
         Write("\n"u8);
     }
 
+    public void Lines(IEnumerable<string> lines)
+    {
+        foreach (var line in lines)
+        {
+            Line(line);
+        }
+    }
+
     /// <summary>Writes a line in a color if standard output is a terminal.</summary>
     public void Line(string text, Color color) => Line(Paint(text, color));
 

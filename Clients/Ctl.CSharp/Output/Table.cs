@@ -6,13 +6,7 @@ namespace Kv.Ctl.Output;
 internal sealed record Table(IReadOnlyList<string> Headings, IReadOnlyList<IReadOnlyList<string>> Rows)
 {
     /// <summary>Writes each row as a line, with commas between the cells.</summary>
-    public void WriteSimple(Out output)
-    {
-        foreach (var row in Rows)
-        {
-            output.Line(string.Join(", ", row));
-        }
-    }
+    public void WriteSimple(Out output) => output.Lines(Rows.Select(row => string.Join(", ", row)));
 
     public void Write(Out output) => output.Write(GoTable.Show(Headings, Rows));
 }

@@ -13,12 +13,7 @@ internal static class WatchReply
             foreach (var change in response.Events)
             {
                 output.Line(TypeOf(output, change));
-                if (change.PrevKv is not null)
-                {
-                    Pair(output, change.PrevKv);
-                }
-
-                Pair(output, change.Kv);
+                KeyReplies.Pairs(output, change.PrevKv is null ? [change.Kv] : [change.PrevKv, change.Kv]);
             }
         },
         Json = json => json.Object(() => json
@@ -41,26 +36,12 @@ internal static class WatchReply
                 fields.Pair("", change.Kv);
             }
         },
-        Protobuf = output => output.Write(new WatchResponse
-        {
-            Header = response.Header,
-            Created = response.Created,
-            Canceled = response.Canceled,
-            CompactRevision = response.CompactRevision,
-            Events = { response.Events },
-        }.ToByteArray()),
+        Protobuf = output => output.Write(
+            new WatchResponse(response) { WatchId = 0, CancelReason = "" }.ToByteArray()),
     };
 
     public static string TypeOf(Event change) => change.Type == Event.Types.EventType.Put ? "PUT" : "DELETE";
 
     public static string TypeOf(Out output, Event change) =>
         output.Paint(TypeOf(change), change.Type == Event.Types.EventType.Put ? Color.Green : Color.Red);
-
-    private static void Pair(Out output, KeyValue pair)
-    {
-        output.Key(pair.Key);
-        output.Line();
-        output.Bytes(pair.Value);
-        output.Line();
-    }
 }

@@ -39,7 +39,7 @@ internal static class V2Application
                 return (int)ExitCode.Success;
             }
 
-            isGrouped = command.Parents.First() is CommandGroup;
+            isGrouped = command.Parents.First() != root;
             command.RefuseExtra(Application.WordsOf(parsed));
             var settings = await flags.ReadAsync(parsed);
             using var client = new V2Client(settings);
@@ -84,7 +84,6 @@ internal static class V2Application
 internal enum V2ExitCode
 {
     BadArguments = 1,
-    BadConnection = 2,
     ServerError = 4,
     Unhealthy = 5,
 }

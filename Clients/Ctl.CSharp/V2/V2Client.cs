@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.Http.Headers;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
@@ -8,26 +7,16 @@ using Kv.Ctl.Connecting;
 namespace Kv.Ctl.V2;
 
 /// <summary>Requests of the v2 API. Each goes to the first endpoint that accepts a connection.</summary>
-internal sealed class V2Client : IDisposable
+internal sealed class V2Client(ClientSettings settings) : IDisposable
 {
-    private readonly AuthenticationHeaderValue? _login;
-    private readonly ClientSettings _settings;
-    private readonly List<(Endpoint Endpoint, HttpClient Http)> _members;
-
-    public V2Client(ClientSettings settings)
-    {
-        _settings = settings;
-        _members = [..
-            from endpoint in CtlException.Parse(settings.ParseEndpoints)
+    private readonly List<(Endpoint Endpoint, HttpClient Http)> _members =
+        [.. from endpoint in CtlException.Parse(settings.ParseEndpoints)
             select (endpoint, Connector.CreateHttpClient(settings, endpoint))];
-        if (settings.User.Length > 0)
-        {
-            _login = new AuthenticationHeaderValue(
-                "Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes($"{settings.User}:{settings.Password}")));
-        }
-    }
 
-    public ClientSettings Settings => _settings;
+    public ClientSettings Settings => settings;
+
+    private string Login =>
+        Convert.ToBase64String(Encoding.UTF8.GetBytes($"{settings.User}:{settings.Password}"));
 
     /// <summary>The index of the store in the latest response.</summary>
     public string Index { get; private set; } = "0";
@@ -40,12 +29,12 @@ internal sealed class V2Client : IDisposable
     /// <exception cref="CtlException">No endpoint can be reached.</exception>
     public async Task<JsonNode?> SendAsync(HttpMethod method, string target, Func<HttpContent>? content = null, bool isWatch = false)
     {
-        using var limit = new CancellationTokenSource(isWatch ? Timeout.InfiniteTimeSpan : _settings.CommandTimeout);
+        using var limit = new CancellationTokenSource(isWatch ? Timeout.InfiniteTimeSpan : settings.CommandTimeout);
         var failures = new List<string>();
         foreach (var (endpoint, http) in _members)
         {
             using var request = new HttpRequestMessage(method, new Uri(endpoint.Url, target)) { Content = content?.Invoke() };
-            request.Headers.Authorization = _login;
+            request.Headers.Authorization = settings.User.Length > 0 ? new("Basic", Login) : null;
             try
             {
                 using var response = await http.SendAsync(request, limit.Token);
@@ -65,11 +54,11 @@ internal sealed class V2Client : IDisposable
             }
             catch (OperationCanceledException) when (!limit.IsCancellationRequested)
             {
-                failures.Add($"{endpoint.Text}: no connection within {_settings.DialTimeout.TotalSeconds:0.#} s");
+                failures.Add($"{endpoint.Text}: no connection within {settings.DialTimeout.TotalSeconds:0.#} s");
             }
             catch (OperationCanceledException)
             {
-                failures.Add($"{endpoint.Text}: no response within {_settings.CommandTimeout.TotalSeconds:0.#} s");
+                failures.Add($"{endpoint.Text}: no response within {settings.CommandTimeout.TotalSeconds:0.#} s");
                 break;
             }
         }

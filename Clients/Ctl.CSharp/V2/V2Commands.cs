@@ -30,25 +30,13 @@ internal sealed class V2Command : LeafCommand
 
 internal static class V2Commands
 {
-    public static Command Create(V2Flags flags)
-    {
-        var root = new Command(Application.Name, "The commands of the v2 API.");
-        foreach (var flag in flags.All)
-        {
-            flag.Recursive = true;
-            root.Options.Add(flag);
-        }
-
-        foreach (var command in (Command[])
+    public static Command Create(V2Flags flags) => new CommandGroup(
+        Application.Name,
+        "The commands of the v2 API.",
         [
             .. V2Keys.Commands, V2Members.Health, V2Members.Group, V2Users.Users, V2Users.RoleGroup, V2Users.Auth,
             new V2Command("backup", "Not supported: use snapshot save.", "", _ => throw V2Run.Fail(
-                $"backup is not supported: '{Application.Name} snapshot save FILE' saves the keys of the v3 API, but not those of the v2 API")),
-        ])
-        {
-            root.Subcommands.Add(command);
-        }
-
-        return root;
-    }
+                $"backup is not supported: '{Application.Name} snapshot save FILE' saves the keys of the "
+                + "v3 API, but not those of the v2 API")),
+        ]).With(flags.All);
 }

@@ -73,10 +73,7 @@ internal static class V2Users
     private static async Task ListAsync(V2Run run, string kind, string field)
     {
         var list = (await run.Client.SendAsync(HttpMethod.Get, $"{Path}/{kind}"))?[kind] as JsonArray ?? [];
-        foreach (var one in list)
-        {
-            run.Output.Line(one is JsonObject named ? $"{named[field]}" : $"{one}");
-        }
+        run.Output.Lines(list.Select(one => one is JsonObject named ? $"{named[field]}" : $"{one}"));
     }
 
     private static async Task RemoveAsync(V2Run run, string kind, string title, string missing)
@@ -121,10 +118,8 @@ internal static class V2Users
         foreach (var (title, kind) in new[] { ("KV Read:", "read"), ("KV Write:", "write") })
         {
             run.Output.Line(title);
-            foreach (var path in role["permissions"]?["kv"]?[kind] as JsonArray ?? [])
-            {
-                run.Output.Line($"\t{path}");
-            }
+            var paths = role["permissions"]?["kv"]?[kind] as JsonArray ?? [];
+            run.Output.Lines(paths.Select(path => $"\t{path}"));
         }
     }
 

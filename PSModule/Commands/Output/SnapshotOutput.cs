@@ -6,17 +6,15 @@ namespace Kv.PowerShell.Commands;
 /// that is gone. So a reader that applies all items ends with exactly the keys of the cluster.</summary>
 internal sealed class SnapshotOutput(KeyRange range)
 {
-    private static readonly Comparer<byte[]> KeyOrder = Comparer<byte[]>.Create(KeyBytes.Compare);
-
     /// <summary>The keys that the reader has received.</summary>
-    private readonly SortedSet<byte[]> _known = new(KeyOrder);
-    private SortedSet<byte[]> _missing = new(KeyOrder);
+    private readonly SortedSet<byte[]> _known = new(KeyBytes.Order);
+    private SortedSet<byte[]> _missing = new(KeyBytes.Order);
 
     /// <summary>Returns a <see cref="KeyValue"/> for each key of a page, and a <see cref="WatchEvent"/> for
     /// each change.</summary>
     public IEnumerable<object> ItemsOf(StateUpdate update)
     {
-        _missing = update.IsFirstPage ? new(_known, KeyOrder) : _missing;
+        _missing = update.IsFirstPage ? new(_known, KeyBytes.Order) : _missing;
         foreach (var row in (update.Page ?? []).Where(row => range.Matches(row.Key)))
         {
             _known.Add(row.Key);
