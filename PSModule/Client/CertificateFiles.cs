@@ -102,32 +102,30 @@ internal static class CertificateFiles
     /// <exception cref="KvConnectionException">No certificate has this thumbprint.</exception>
     public static X509Certificate2 FromStore(string thumbprint)
     {
-        foreach (var location in new[] { StoreLocation.CurrentUser, StoreLocation.LocalMachine })
+        StoreLocation[] locations = [StoreLocation.CurrentUser, StoreLocation.LocalMachine];
+        var found = locations.SelectMany(location => InStore(StoreName.My, location)
+            .Find(X509FindType.FindByThumbprint, thumbprint, false).Cast<X509Certificate2>());
+        return found.FirstOrDefault(static c => c.HasPrivateKey) ?? throw Invalid(
+            thumbprint, "the store My has no certificate with this thumbprint and a private key", null);
+    }
+
+    public static X509Certificate2Collection InStore(StoreName name, StoreLocation location)
+    {
+        try
         {
-            using var store = new X509Store(StoreName.My, location);
-            try
-            {
-                store.Open(OpenFlags.ReadOnly | OpenFlags.OpenExistingOnly);
-            }
-            catch (CryptographicException)
-            {
-                // Some systems have only one of the stores.
-                continue;
-            }
-
-            var found = store.Certificates.Find(X509FindType.FindByThumbprint, thumbprint, false).Cast<X509Certificate2>()
-                .FirstOrDefault(static c => c.HasPrivateKey);
-            if (found is not null)
-            {
-                return found;
-            }
+            using var store = new X509Store(name, location);
+            store.Open(OpenFlags.ReadOnly | OpenFlags.OpenExistingOnly);
+            return store.Certificates;
         }
-
-        throw Invalid(thumbprint, "the store My has no certificate with this thumbprint and a private key", null);
+        catch (CryptographicException)
+        {
+            // Some systems have only some of the stores.
+            return [];
+        }
     }
 
     /// <summary>Follows a byte order mark: Windows PowerShell saves text as UTF-16.</summary>
-    private static string Text(byte[] bytes)
+    public static string Text(byte[] bytes)
     {
         using var reader = new StreamReader(new MemoryStream(bytes));
         return reader.ReadToEnd();

@@ -28,7 +28,8 @@ internal sealed class Telemetry
             "kv.client.leases.lost", "{lease}", "The number of lost leases, locks and leaderships.");
     }
 
-    public static Telemetry Shared => Instance.Value;
+    public static Telemetry Shared { get; } =
+        new(new(KvClient.ActivitySourceName, Version), new(KvClient.MeterName, Version));
 
     private static string? Version => typeof(Telemetry).Assembly.GetName().Version?.ToString(3);
 
@@ -109,11 +110,5 @@ internal sealed class Telemetry
 
             durations.Record(Stopwatch.GetElapsedTime(begun).TotalSeconds, tags);
         }
-    }
-
-    private static class Instance
-    {
-        public static readonly Telemetry Value =
-            new(new(KvClient.ActivitySourceName, Version), new(KvClient.MeterName, Version));
     }
 }

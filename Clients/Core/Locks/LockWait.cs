@@ -29,8 +29,6 @@ internal sealed class LockWait(LockQueue queue, byte[] value, long seconds, Time
     /// <summary>A lease that the caller renews; 0 for a new one.</summary>
     public long Lease { get; init; }
 
-    public LockQueue Queue => queue;
-
     /// <summary>The keys that were ahead when the client last had to wait; null if it has not
     /// waited.</summary>
     public LockState? Ahead => _ahead;

@@ -7,25 +7,13 @@ namespace Kv.Node.Net;
 /// <summary>A stream that throws <see cref="InputTooLargeException"/> once its source exceeds a limit. It
 /// counts the bytes that it reads, because pipes, devices and symbolic links do not report a usable
 /// length.</summary>
-internal sealed class BoundedInput : Stream
+internal sealed class BoundedInput(Stream source, string name, long bytesMax, bool isPerLine) : Stream
 {
     /// <summary>The limit for files with certificates, keys, passwords or settings. A bundle of all public
     /// authorities has about 250 KiB.</summary>
     public const int FileBytesMax = 4 << 20;
 
-    private readonly Stream _source;
-    private readonly string _name;
-    private readonly long _bytesMax;
-    private readonly bool _isPerLine;
     private long _count;
-
-    private BoundedInput(Stream source, string name, long bytesMax, bool isPerLine)
-    {
-        _source = source;
-        _name = name;
-        _bytesMax = bytesMax;
-        _isPerLine = isPerLine;
-    }
 
     public override bool CanRead => true;
 
@@ -50,11 +38,11 @@ internal sealed class BoundedInput : Stream
     public static Stream PerLine(Stream source, string name, long bytesMax) =>
         new BoundedInput(source, name, bytesMax, isPerLine: true);
 
-    /// <summary>Reads a file of up to <see cref="FileBytesMax"/> bytes.</summary>
+    /// <summary>Reads a file, by default of up to <see cref="FileBytesMax"/> bytes.</summary>
     /// <exception cref="IOException">The file is unreadable or too large.</exception>
-    public static byte[] ReadBytes(string path)
+    public static byte[] ReadBytes(string path, int bytesMax = FileBytesMax)
     {
-        using var file = Whole(File.OpenRead(path), path, FileBytesMax);
+        using var file = Whole(File.OpenRead(path), path, bytesMax);
         using var content = new MemoryStream();
         file.CopyTo(content);
         return content.ToArray();
@@ -75,8 +63,8 @@ internal sealed class BoundedInput : Stream
 
     public override int Read(byte[] buffer, int offset, int count)
     {
-        var length = _source.Read(buffer, offset, count);
-        if (!_isPerLine)
+        var length = source.Read(buffer, offset, count);
+        if (!isPerLine)
         {
             Count(length);
             return length;
@@ -111,7 +99,7 @@ internal sealed class BoundedInput : Stream
     {
         if (disposing)
         {
-            _source.Dispose();
+            source.Dispose();
         }
 
         base.Dispose(disposing);
@@ -130,9 +118,9 @@ internal sealed class BoundedInput : Stream
     private void Count(int bytes)
     {
         _count += bytes;
-        if (_count > _bytesMax)
+        if (_count > bytesMax)
         {
-            throw new InputTooLargeException($"{_name} exceeds the maximum size of {Describe(_bytesMax)}");
+            throw new InputTooLargeException($"{name} exceeds the maximum size of {Describe(bytesMax)}");
         }
     }
 }

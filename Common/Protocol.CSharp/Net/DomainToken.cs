@@ -6,7 +6,11 @@ namespace Kv.Node.Net;
 
 /// <summary>The token of a login with a domain account. Clients read its names. A member accepts the token
 /// only if the log contains the token's digest, so no field can be changed.</summary>
-internal sealed class DomainToken
+/// <param name="User">The Kv user.</param>
+/// <param name="Principal">The domain account, such as anna@CORP.EXAMPLE.</param>
+/// <param name="Rule">The principal or group in the rule that has admitted the account.</param>
+/// <param name="Expiry">The end of the login, in seconds since 1970.</param>
+internal sealed record DomainToken(string User, string Principal, string Rule, long Expiry)
 {
     /// <summary>The scheme in front of a ticket, in a header and in the password of a gRPC login.</summary>
     public const string Scheme = "Negotiate";
@@ -19,21 +23,6 @@ internal sealed class DomainToken
     public const char Separator = '+';
 
     private const string Mark = "kerberos";
-
-    public DomainToken(string user, string principal, string rule, long expiry) =>
-        (User, Principal, Rule, Expiry) = (user, principal, rule, expiry);
-
-    /// <summary>The Kv user.</summary>
-    public string User { get; }
-
-    /// <summary>The domain account, such as anna@CORP.EXAMPLE.</summary>
-    public string Principal { get; }
-
-    /// <summary>The principal or group in the rule that has admitted the account.</summary>
-    public string Rule { get; }
-
-    /// <summary>The end of the login, in seconds since 1970.</summary>
-    public long Expiry { get; }
 
     public static bool IsOne(string? text) =>
         text is not null && text.StartsWith(Mark + "+", StringComparison.Ordinal);

@@ -10,17 +10,11 @@ using Kv.PowerShell.Model;
 
 namespace Kv.PowerShell.Local;
 
-internal sealed class LocalCluster
+internal sealed class LocalCluster(string folder, ClusterFile file)
 {
-    private readonly ClusterFile _file;
+    private readonly ClusterFile _file = file;
 
-    private LocalCluster(string folder, ClusterFile file)
-    {
-        Folder = folder;
-        _file = file;
-    }
-
-    public string Folder { get; }
+    public string Folder => folder;
 
     public string Name => _file.Name;
 
@@ -41,8 +35,8 @@ internal sealed class LocalCluster
     public static LocalCluster Create(string folder, string name, int count, string? discovery, bool tls, string? backupTo)
     {
         var ports = FreePorts.Source(count * 2);
-        var file = new ClusterFile { Name = name, Token = NewToken(name), Discovery = discovery, Tls = tls, BackupTo = backupTo };
-        file.Retention = NodeSettings.NewRetention;
+        var file = new ClusterFile { Name = name, Token = NewToken(name), Tls = tls };
+        (file.Discovery, file.BackupTo, file.Retention) = (discovery, backupTo, NodeSettings.NewRetention);
         for (var i = 0; i < count; i++)
         {
             file.Nodes.Add(NewNode(file, ports[2 * i], ports[(2 * i) + 1]));
@@ -155,7 +149,7 @@ internal sealed class LocalCluster
     {
         var record = NodeRecord.Read(Path.Combine(Folder, node.Name + ".pid"));
         var isAlive = record is not null && NodeProcess.IsAlive(record);
-        var settings = Settings(node, Path.Combine(Folder, node.Name + ".kv"));
+        var settings = Settings(node);
         var log = Path.Combine(Folder, node.Name + ".log");
         return new KvNode(node.Name, _file.Name, Folder)
         {
@@ -174,7 +168,8 @@ internal sealed class LocalCluster
         };
     }
 
-    private NodeSettings Settings(ClusterFileNode node, string data) => new(node.Name, data, node.ClientUrl, node.PeerUrl)
+    private NodeSettings Settings(ClusterFileNode node) => new(
+        node.Name, Path.Combine(Folder, node.Name + ".kv"), node.ClientUrl, node.PeerUrl)
     {
         InitialCluster = node.Joins ?? _file.InitialCluster ?? Peers(static n => n.Joins is null),
         Joins = node.Joins is not null,

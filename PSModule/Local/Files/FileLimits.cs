@@ -26,13 +26,8 @@ internal sealed class FileLimits(string separator)
         format == KvFileFormat.Toml ? TomlBytesMax : FileBytesMax;
 
     /// <exception cref="IOException">The file is unreadable or too large.</exception>
-    public static byte[] ReadFile(string path, KvFileFormat format)
-    {
-        using var file = BoundedInput.Whole(File.OpenRead(path), path, BytesMax(format));
-        using var content = new MemoryStream();
-        file.CopyTo(content);
-        return content.ToArray();
-    }
+    public static byte[] ReadFile(string path, KvFileFormat format) =>
+        BoundedInput.ReadBytes(path, BytesMax(format));
 
     /// <summary>Counts an entry. Returns the limit that it exceeds, or null.</summary>
     public string? Count(string key, byte[]? value)

@@ -4,6 +4,7 @@ using System.Linq;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
+using Kv.PowerShell.Client;
 
 namespace Kv.PowerShell.Remote;
 
@@ -35,21 +36,6 @@ internal static class Authorities
     public static IEnumerable<byte[]> OfThisComputer() =>
         from location in new[] { StoreLocation.CurrentUser, StoreLocation.LocalMachine }
         from name in new[] { StoreName.Root, StoreName.CertificateAuthority }
-        from certificate in Read(name, location)
-        select certificate;
-
-    private static byte[][] Read(StoreName name, StoreLocation location)
-    {
-        try
-        {
-            using var store = new X509Store(name, location);
-            store.Open(OpenFlags.ReadOnly | OpenFlags.OpenExistingOnly);
-            return [.. store.Certificates.Cast<X509Certificate2>().Select(one => one.RawData)];
-        }
-        catch (CryptographicException)
-        {
-            // Some systems have only some of the stores.
-            return [];
-        }
-    }
+        from X509Certificate2 certificate in CertificateFiles.InStore(name, location)
+        select certificate.RawData;
 }

@@ -126,8 +126,7 @@ internal sealed class CertificateInput
             return;
         }
 
-        using var reader = new StreamReader(new MemoryStream(content));
-        var text = reader.ReadToEnd();
+        var text = CertificateFiles.Text(content);
         var keys = KeyBlock.Matches(text);
         foreach (Match key in keys)
         {
