@@ -6,41 +6,35 @@ namespace Kv.PowerShell.Model;
 /// <summary>The progress of a cluster's continuous backup.</summary>
 public sealed class KvBackup
 {
-    internal KvBackup(BackupStatus status, string uploader)
-    {
-        LatestRestorePoint = status.Latest?.ToLocalTime();
-        Age = status.Latest is null ? TimeSpan.MaxValue : TimeSpan.FromSeconds(Math.Ceiling(status.Age));
-        Destination = status.Destination;
-        Uploader = uploader;
-        Problem = status.Problem;
-        LastCheck = status.Checked?.ToLocalTime();
-        DamagedSnapshots = status.Damaged;
-    }
+    private readonly BackupStatus _status;
+
+    internal KvBackup(BackupStatus status, string uploader) => (_status, Uploader) = (status, uploader);
 
     /// <summary>The latest time to which the cluster can be restored; null if there is none yet.</summary>
-    public DateTime? LatestRestorePoint { get; }
+    public DateTime? LatestRestorePoint => _status.Latest?.ToLocalTime();
 
     /// <summary>The age of the latest restore point, rounded up to seconds. Without one, it is TimeSpan.MaxValue, which exceeds
     /// every limit.</summary>
-    public TimeSpan? Age { get; }
+    public TimeSpan? Age =>
+        _status.Latest is null ? TimeSpan.MaxValue : TimeSpan.FromSeconds(Math.Ceiling(_status.Age));
 
     /// <summary>The age as text, or "no restore point".</summary>
     public string AgeText => LatestRestorePoint is null ? "no restore point" : $"{Age}";
 
     /// <summary>The directory or URL of the backup; empty for users other than root.</summary>
-    public string Destination { get; }
+    public string Destination => _status.Destination;
 
     /// <summary>The name or the hexadecimal id of the member that uploads; empty if unknown.</summary>
     public string Uploader { get; }
 
     /// <summary>The reason why the backup does not progress; empty if it does.</summary>
-    public string Problem { get; }
+    public string Problem => _status.Problem;
 
     /// <summary>When the cluster last finished reading the whole backup; null if it has not yet.</summary>
-    public DateTime? LastCheck { get; }
+    public DateTime? LastCheck => _status.Checked?.ToLocalTime();
 
     /// <summary>The number of retained snapshots that are known to be damaged, or whose log is.</summary>
-    public int DamagedSnapshots { get; }
+    public int DamagedSnapshots => _status.Damaged;
 
     /// <summary>The latest restore point, its age and the problem.</summary>
     public override string ToString() => (LatestRestorePoint is null ? "no restore point yet" : FormattableString.Invariant($"{LatestRestorePoint:s} ({Age})"))

@@ -9,13 +9,9 @@ namespace Kv.PowerShell.Model;
 public sealed class KvChange : KvRow
 {
     internal KvChange(KvChangeType type, KeyValue row, KeyValue? previous, ValueForm form)
-        : base(row.Key, row.Value, type == KvChangeType.Delete ? ValueForm.None : form)
+        : base(row, type == KvChangeType.Delete ? ValueForm.None : form)
     {
         Type = type;
-        CreateRevision = row.CreateRevision;
-        ModRevision = row.ModRevision;
-        Version = row.Version;
-        LeaseId = row.Lease;
         Previous = previous is null ? null : new KvKey(previous, form);
     }
 

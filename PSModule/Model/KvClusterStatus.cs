@@ -12,7 +12,8 @@ public sealed class KvClusterStatus : KvClusterItem
     {
         HexClusterId = connection.HexClusterId;
         ReplacedCluster =
-            [.. members.SelectMany(static m => m.ReplacedClusters).Distinct().Select(ExpectedCluster.Format)];
+            [.. members.SelectMany(static m => m.Report?.ReplacedClusters ?? []).Distinct()
+                .Select(ExpectedCluster.Format)];
         (Endpoint, CACertificateFile) = (connection.Endpoint, connection.CACertificateFile);
         Source = connection;
         Member = members;
@@ -33,7 +34,7 @@ public sealed class KvClusterStatus : KvClusterItem
                 .GroupBy(static problem => problem.Text, static problem => problem.Member)
                 .Select(static same => $"{string.Join(", ", same)}: {same.Key}"),
         ];
-        Warning = [.. members.SelectMany(static m => m.Warnings).Distinct()];
+        Warning = [.. members.SelectMany(static m => m.Report?.Warnings ?? []).Distinct()];
         SetOrigin(connection);
     }
 

@@ -9,12 +9,8 @@ namespace Kv.PowerShell.Model;
 public sealed class KvKey : KvRow, IEquatable<KvKey>, IComparable<KvKey>, IComparable
 {
     internal KvKey(KeyValue row, ValueForm form)
-        : base(row.Key, row.Value, form)
+        : base(row, form)
     {
-        CreateRevision = row.CreateRevision;
-        ModRevision = row.ModRevision;
-        Version = row.Version;
-        LeaseId = row.Lease;
     }
 
     /// <summary>True if both are the same state of the same key.</summary>

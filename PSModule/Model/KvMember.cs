@@ -8,39 +8,34 @@ namespace Kv.PowerShell.Model;
 /// <summary>A member of a cluster, with its status.</summary>
 public sealed class KvMember : KvClusterItem, IEquatable<KvMember>
 {
-    internal KvMember(ListedMember member)
-    {
-        Id = member.Id;
-        Name = member.Name ?? string.Empty;
-        PeerUrl = member.PeerUrls ?? [];
-        ClientUrl = member.ClientUrls ?? [];
-        IsLearner = member.IsLearner;
-    }
+    private readonly ListedMember _listed;
+
+    internal KvMember(ListedMember listed) => _listed = listed;
 
     /// <summary>The id of the member. etcdctl shows it in hexadecimal, see <see cref="HexId"/>.</summary>
-    public ulong Id { get; }
+    public ulong Id => _listed.Id;
 
     /// <summary>The id in hexadecimal.</summary>
     public string HexId => Id.ToString("x", CultureInfo.InvariantCulture);
 
     /// <summary>The name of the member; empty until its first start.</summary>
-    public string Name { get; }
+    public string Name => _listed.Name ?? string.Empty;
 
     /// <summary>The URLs at which the other members reach it.</summary>
-    public string[] PeerUrl { get; }
+    public string[] PeerUrl => _listed.PeerUrls ?? [];
 
     /// <summary>The URLs at which clients reach it.</summary>
-    public string[] ClientUrl { get; }
+    public string[] ClientUrl => _listed.ClientUrls ?? [];
 
     /// <summary>True if it receives the log but cannot vote.</summary>
-    public bool IsLearner { get; }
+    public bool IsLearner => _listed.IsLearner;
 
     /// <summary>True if the member responds and is the leader. False for a member that is
     /// unreachable.</summary>
     public bool IsLeader { get; internal set; }
 
     /// <summary>The member's --leader-priority; null if the member did not respond.</summary>
-    public int? LeaderPriority { get; internal set; }
+    public int? LeaderPriority => Report?.LeaderPriority;
 
     /// <summary>The availability of the member.</summary>
     public KvMemberStatus Status { get; internal set; }
@@ -52,26 +47,26 @@ public sealed class KvMember : KvClusterItem, IEquatable<KvMember>
     public bool IsHealthy => Status == KvMemberStatus.Online && Problem.Length == 0;
 
     /// <summary>The version of etcd that the member runs or is compatible with; null if the member did not respond.</summary>
-    public string? ServerVersion { get; internal set; }
+    public string? ServerVersion => Report?.Version;
 
     /// <summary>The version of kvnode, from Get-KvMember; null if the member runs etcd or did not respond.</summary>
     public string? KvVersion { get; internal set; }
 
     /// <summary>The size of the store in bytes; 0 if the member did not respond.</summary>
-    public long DbSize { get; internal set; }
+    public long DbSize => Report?.DbSize ?? 0;
 
     /// <summary>The current Raft term.</summary>
-    public ulong RaftTerm { get; internal set; }
+    public ulong RaftTerm => Report?.RaftTerm ?? 0;
 
     /// <summary>The index of the last entry that the member knows to be committed.</summary>
-    public ulong RaftIndex { get; internal set; }
+    public ulong RaftIndex => Report?.RaftIndex ?? 0;
 
     /// <summary>The index of the last applied entry.</summary>
-    public ulong RaftAppliedIndex { get; internal set; }
+    public ulong RaftAppliedIndex => Report?.RaftAppliedIndex ?? 0;
 
     /// <summary>In a cluster with etcd members, the newest revision at which their data matched that of this kvnode; otherwise
     /// 0.</summary>
-    public long EqualToEtcdAt { get; internal set; }
+    public long EqualToEtcdAt => Report?.EqualToEtcdAt ?? 0;
 
     /// <summary>The stage of a joining member: connecting, snapshot, log, promotion, or unknown if the leader did not respond.
     /// Null for other members.</summary>
@@ -102,9 +97,8 @@ public sealed class KvMember : KvClusterItem, IEquatable<KvMember>
     /// <summary>True if other members follow this one, which this client may be unable to reach.</summary>
     internal bool IsNamedAsLeader { get; set; }
 
-    internal string[] Warnings { get; set; } = [];
-
-    internal ulong[] ReplacedClusters { get; set; } = [];
+    /// <summary>The member's own status; null if it did not respond or was not asked.</summary>
+    internal StatusResponse? Report { get; set; }
 
     /// <inheritdoc/>
     public bool Equals(KvMember? other) => other is not null && Id == other.Id;

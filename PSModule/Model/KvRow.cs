@@ -11,15 +11,13 @@ public abstract class KvRow : KvClusterItem
 {
     private const int ShownLength = 256;
 
-    private readonly byte[] _key;
-    private readonly byte[] _value;
+    private readonly KeyValue _row;
 
-    private protected KvRow(byte[] key, byte[] value, ValueForm form)
+    private protected KvRow(KeyValue row, ValueForm form)
     {
-        _key = key;
-        _value = value;
-        Key = KvText.Decode(key);
-        Value = KvValue.Read(value, form, Key);
+        _row = row;
+        Key = KvText.Decode(row.Key);
+        Value = KvValue.Read(row.Value, form, Key);
         HasValue = form != ValueForm.None;
     }
 
@@ -31,22 +29,22 @@ public abstract class KvRow : KvClusterItem
     public object? Value { get; }
 
     /// <summary>The revision at which the key was created; 0 for a deletion.</summary>
-    public long CreateRevision { get; internal init; }
+    public long CreateRevision => _row.CreateRevision;
 
     /// <summary>The revision of the key's last change.</summary>
-    public long ModRevision { get; internal init; }
+    public long ModRevision => _row.ModRevision;
 
     /// <summary>The number of writes since the key was created; 0 for a deletion.</summary>
-    public long Version { get; internal init; }
+    public long Version => _row.Version;
 
     /// <summary>The lease that the key is attached to; 0 for none.</summary>
-    public long LeaseId { get; internal init; }
+    public long LeaseId => _row.Lease;
 
     /// <summary>The lease's id in hexadecimal, as etcdctl shows it; empty for none.</summary>
     public string HexLeaseId => LeaseId == 0 ? string.Empty : LeaseId.ToString("x16", CultureInfo.InvariantCulture);
 
     /// <summary>The size of the value in bytes.</summary>
-    public int ValueSize => _value.Length;
+    public int ValueSize => _row.Value.Length;
 
     /// <summary>The key on one line without control characters, for tables.</summary>
     public string KeyText => Printable.Line(Key);
@@ -57,31 +55,30 @@ public abstract class KvRow : KvClusterItem
         : Value is byte[] bytes ? FormattableString.Invariant($"byte[{bytes.Length}]")
         : Excerpt(0);
 
-    internal byte[] RawKey => _key;
+    internal byte[] RawKey => _row.Key;
 
     /// <summary>A path that means this key from any location.</summary>
-    internal string KeyPath => ItemPath.OfKey(Origin, _key).Qualified;
+    internal string KeyPath => ItemPath.OfKey(Origin, _row.Key).Qualified;
 
-    internal bool IsClaim =>
-        LeaseId != 0 && new LockEntry(_key, _value, LeaseId, CreateRevision, ModRevision).IsClaim;
+    internal bool IsClaim => LockQueue.IsClaim(_row);
 
-    internal byte[] RawValue => _value;
+    internal byte[] RawValue => _row.Value;
 
     internal bool HasValue { get; }
 
     /// <summary>The value from this character on, formatted for tables.</summary>
     internal string Excerpt(int start)
     {
-        var text = KvText.Decode(_value);
+        var text = KvText.Decode(_row.Value);
         var end = Math.Min(text.Length, start + ShownLength);
         return (start > 0 ? "..." : "") + Printable.Line(text.Substring(start, end - start)) + (end < text.Length ? "..." : "");
     }
 
     /// <summary>The exact bytes of the key.</summary>
-    public byte[] GetKeyBytes() => (byte[])_key.Clone();
+    public byte[] GetKeyBytes() => (byte[])_row.Key.Clone();
 
     /// <summary>The exact bytes of the value.</summary>
-    public byte[] GetValueBytes() => (byte[])_value.Clone();
+    public byte[] GetValueBytes() => (byte[])_row.Value.Clone();
 
     /// <summary>A path of the key, so that a command such as Remove-Item never takes the key for a
     /// file.</summary>

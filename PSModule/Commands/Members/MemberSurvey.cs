@@ -21,21 +21,20 @@ internal static class MemberSurvey
     {
         var members = await ListAsync(client, call).ConfigureAwait(false);
         var joins = members.Any(static m => m.IsLearner) ? await client.JoinsAsync(call).ConfigureAwait(false) : [];
-        var known = await Task.WhenAll(members.Select(m => AskAsync(client, m, Array.Find(joins, join => join.Id == m.Id), call))).ConfigureAwait(false);
-
+        var asked = members.Select(m => AskAsync(client, m, Array.Find(joins, j => j.Id == m.Id), call));
+        await Task.WhenAll(asked).ConfigureAwait(false);
         // The member with the highest term has the newest information about the leader.
-        var leader = known.Where(static k => k.Status is { Leader: not 0 })
-            .OrderByDescending(static k => k.Status!.RaftTerm)
-            .Select(static k => k.Status!.Leader)
-            .FirstOrDefault();
-        foreach (var (member, status) in known)
+        var leader = members.Where(static m => m.Status == KvMemberStatus.Online)
+            .OrderByDescending(static m => m.RaftTerm)
+            .FirstOrDefault()?.Report!.Leader;
+        foreach (var member in members)
         {
             // Followers still name a leader that has failed, until their election timeout.
-            member.IsNamedAsLeader = leader != 0 && member.Id == leader;
-            member.IsLeader = member.IsNamedAsLeader && status?.Leader == leader;
+            member.IsNamedAsLeader = member.Id == leader;
+            member.IsLeader = member.IsNamedAsLeader && member.Report?.Leader == leader;
         }
 
-        return Array.ConvertAll(known, static k => k.Member);
+        return members;
     }
 
     /// <summary>Also gets the version of each kvnode, for which etcd's status has no field.</summary>
@@ -78,28 +77,30 @@ internal static class MemberSurvey
             KvErrorId.EndpointUnavailable, System.Management.Automation.ErrorCategory.ConnectionError, $"The member {member} has not been started.");
     }
 
-    private static async Task<(KvMember Member, StatusResponse? Status)> AskAsync(
-        KvClient client, KvMember known, MemberJoin? join, KvCall call)
+    private static async Task AskAsync(KvClient client, KvMember member, MemberJoin? join, KvCall call)
     {
         if (join is not null)
         {
             // Its client port opens after the promotion.
-            (known.Status, known.JoinStage, known.EntriesBehind) = (KvMemberStatus.Joining, join.Stage, join.EntriesBehind);
-            return (known, null);
+            member.Status = KvMemberStatus.Joining;
+            (member.JoinStage, member.EntriesBehind) = (join.Stage, join.EntriesBehind);
+            return;
         }
 
-        if (known.ClientUrl.Length == 0)
+        if (member.ClientUrl.Length == 0)
         {
-            known.Status = KvMemberStatus.NotStarted;
-            known.Problem = ["The member was added, but has never been started."];
-            return (known, null);
+            member.Status = KvMemberStatus.NotStarted;
+            member.Problem = ["The member was added, but has never been started."];
+            return;
         }
 
         try
         {
-            var status = await AtAsync(known, endpoint => client.StatusAsync(endpoint, call)).ConfigureAwait(false);
-            Describe(known, status);
-            return (known, status);
+            var status = await AtAsync(member, url => client.StatusAsync(url, call)).ConfigureAwait(false);
+            var problems = status.Verdict is { } verdict ? verdict.Problems : status.Errors;
+            member.Report = status;
+            member.Status = status.Leader == 0 ? KvMemberStatus.NoLeader : KvMemberStatus.Online;
+            member.Problem = Array.ConvertAll(problems ?? [], static problem => problem.Trim());
         }
         catch (KvException failure)
         {
@@ -108,25 +109,8 @@ internal static class MemberSurvey
                 call.Warn(failure.Message);
             }
 
-            known.Status = KvMemberStatus.Unreachable;
-            known.Problem = [failure.Message];
-            return (known, null);
+            member.Status = KvMemberStatus.Unreachable;
+            member.Problem = [failure.Message];
         }
-    }
-
-    private static void Describe(KvMember member, StatusResponse status)
-    {
-        member.Status = status.Leader == 0 ? KvMemberStatus.NoLeader : KvMemberStatus.Online;
-        var problems = status.Verdict is { } verdict ? verdict.Problems : status.Errors;
-        member.Problem = Array.ConvertAll(problems ?? [], static problem => problem.Trim());
-        member.Warnings = status.Warnings ?? [];
-        member.ReplacedClusters = status.ReplacedClusters;
-        member.ServerVersion = status.Version;
-        member.LeaderPriority = status.LeaderPriority;
-        member.DbSize = status.DbSize;
-        member.RaftTerm = status.RaftTerm;
-        member.RaftIndex = status.RaftIndex;
-        member.RaftAppliedIndex = status.RaftAppliedIndex;
-        member.EqualToEtcdAt = status.EqualToEtcdAt;
     }
 }
