@@ -45,8 +45,7 @@ internal static class ClientError
             FailureKind.LockBusy => new KvBusyException(message),
             FailureKind.LockLost =>
                 new KvValueException(KvErrorId.LeaseLost, ErrorCategory.ResourceUnavailable, message),
-            FailureKind.LimitConflict =>
-                new KvValueException(KvErrorId.ParameterConflict, ErrorCategory.InvalidArgument, message),
+            FailureKind.LimitConflict => KvValueException.Conflict(message),
             FailureKind.TaskRefused when failure.Code == RpcCode.NotFound =>
                 new KvNotFoundException(KvErrorId.TaskNotFound, message),
             FailureKind.TaskRefused =>

@@ -40,12 +40,10 @@ internal sealed class KvEndpoint(Uri uri)
         return Uri.TryCreate(full, UriKind.Absolute, out var uri)
             && uri.Scheme is "http" or "https" && uri.Host.Length > 0 && uri.AbsolutePath == "/"
             ? new KvEndpoint(uri)
-            : throw new KvConnectionException(
-                KvErrorId.EndpointInvalid,
-                ErrorCategory.InvalidArgument,
-                $"'{text}' is not a valid endpoint. Use host, host:port, http://host:port or https://host:port.")
-            {
-                EndsCommand = true,
-            };
+            : throw KvConnectionException.Invalid(
+                    KvErrorId.EndpointInvalid,
+                    $"'{text}' is not a valid endpoint. "
+                    + "Use host, host:port, http://host:port or https://host:port.",
+                    endsCommand: true);
     }
 }

@@ -63,12 +63,7 @@ internal sealed class LockGuard : IDisposable
     private KvConnectionException Lose()
     {
         _onLoss();
-        return new(
-            KvErrorId.LeaseLost,
-            ErrorCategory.ResourceUnavailable,
-            $"The lock '{KvText.Decode(_claim.Entry.Name)}' was lost, so nothing was written.")
-        {
-            EndsCommand = true,
-        };
+        var message = $"The lock '{KvText.Decode(_claim.Entry.Name)}' was lost, so nothing was written.";
+        return KvConnectionException.LeaseLost(message, endsCommand: true);
     }
 }

@@ -20,6 +20,13 @@ public sealed class KvConnectionException : KvException
         : base(errorId, category, message, inner)
     {
     }
+
+    internal static KvConnectionException LeaseLost(string message, bool endsCommand = false) =>
+        new(KvErrorId.LeaseLost, ErrorCategory.ResourceUnavailable, message) { EndsCommand = endsCommand };
+
+    /// <summary>Creates the error for an argument that does not lead to a usable cluster.</summary>
+    internal static KvConnectionException Invalid(string errorId, string message, bool endsCommand = false) =>
+        new(errorId, ErrorCategory.InvalidArgument, message) { EndsCommand = endsCommand };
 }
 
 /// <summary>A limit of the server was reached: its space quota, the size of a request, or the number of requests.</summary>
@@ -112,6 +119,12 @@ public sealed class KvValueException : KvException
         : base(errorId, category, message, inner)
     {
     }
+
+    internal static KvValueException Conflict(string message, bool endsCommand = false) =>
+        new(KvErrorId.ParameterConflict, ErrorCategory.InvalidArgument, message)
+        {
+            EndsCommand = endsCommand,
+        };
 
     /// <summary>Creates the error for an argument that the cmdlet checks itself.</summary>
     internal static KvValueException InvalidArgument(string message) =>

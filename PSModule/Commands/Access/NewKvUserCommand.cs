@@ -49,9 +49,8 @@ public sealed class NewKvUserCommand : KvConnectedCommandBase
     {
         if (!NoPassword && password is null)
         {
-            var message = $"The user '{name}' needs a password, because -NoPassword is $false. "
-                + "Specify -Password or -Credential instead.";
-            throw new KvValueException(KvErrorId.ParameterConflict, ErrorCategory.InvalidArgument, message);
+            throw KvValueException.Conflict($"The user '{name}' needs a password, because -NoPassword is "
+                + "$false. Specify -Password or -Credential instead.");
         }
 
         var request = new UserRequest

@@ -174,10 +174,8 @@ public abstract class KvConnectedCommandBase : KvCommandBase
         }
     }
 
-    private protected static KvConnectionException Ambiguous(string reason) => new(
-        KvErrorId.ClusterMismatch,
-        ErrorCategory.InvalidArgument,
-        $"{reason} Specify the cluster to change with -Connection.");
+    private protected static KvConnectionException Ambiguous(string reason) => KvConnectionException.Invalid(
+        KvErrorId.ClusterMismatch, $"{reason} Specify the cluster to change with -Connection.");
 
     /// <summary>Writes an object, which remembers its cluster.</summary>
     private protected new void WriteObject(object? item) => base.WriteObject(WithOrigin(item));

@@ -58,7 +58,6 @@ internal sealed class ClusterProbe(ConnectKvClusterCommand command)
                 first.ErrorId, first.Category, $"{first.Endpoint}: cannot log in: {first.Message}.", first)
             {
                 Code = first.Code,
-                EndsCommand = true,
             };
         }
 
@@ -74,7 +73,6 @@ internal sealed class ClusterProbe(ConnectKvClusterCommand command)
             failures[0])
         {
             Code = KvStatusCode.Unavailable,
-            EndsCommand = true,
             RecommendedAction = failures.Find(static f => f.RecommendedAction is not null)?.RecommendedAction
                 ?? "Check that the cluster is running (Get-KvNode) and that the endpoints are correct. "
                 + "-WaitSec waits for it.",
@@ -90,7 +88,6 @@ internal sealed class ClusterProbe(ConnectKvClusterCommand command)
                 ErrorCategory.InvalidArgument,
                 "The endpoints belong to different clusters.")
             {
-                EndsCommand = true,
                 RecommendedAction = "Connect to each cluster separately, with -NoDefault and -Connection.",
             };
         }

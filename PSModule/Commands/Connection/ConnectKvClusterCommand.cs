@@ -311,7 +311,7 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
     };
 
     private static KvConnectionException Invalid(string message) =>
-        new(KvErrorId.ArgumentInvalid, ErrorCategory.InvalidArgument, message) { EndsCommand = true };
+        KvConnectionException.Invalid(KvErrorId.ArgumentInvalid, message);
 
     private void RequireValues(IEnumerable<string> parameters)
     {
@@ -320,12 +320,9 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
             if (MyInvocation.BoundParameters.TryGetValue(name, out var value) && IsEmpty(value))
             {
                 var namesCluster = name is nameof(Endpoint) or nameof(Name);
-                End(
-                    new KvConnectionException(
-                        namesCluster ? KvErrorId.EndpointInvalid : KvErrorId.ArgumentInvalid,
-                        ErrorCategory.InvalidArgument,
-                        $"-{name} has an empty value. Check that its variable is set, or omit it."),
-                    name);
+                var errorId = namesCluster ? KvErrorId.EndpointInvalid : KvErrorId.ArgumentInvalid;
+                var message = $"-{name} has an empty value. Check that its variable is set, or omit it.";
+                End(KvConnectionException.Invalid(errorId, message), name);
             }
         }
     }
@@ -412,9 +409,8 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
             // Start-KvNode returns nothing, and the rest of its pipeline means the cluster that it started.
             if (started is null || started == _startedBefore)
             {
-                throw new KvConnectionException(
+                throw KvConnectionException.Invalid(
                     KvErrorId.EndpointInvalid,
-                    ErrorCategory.InvalidArgument,
                     "The pipeline is empty, so it names no cluster. Check the commands that supply it.");
             }
 
@@ -500,11 +496,7 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
         var key = KeyFile ?? (CertificateFile is null ? Variable("ETCDCTL_KEY") : null);
         if (file is null && KeyFile is not null)
         {
-            throw new KvConnectionException(
-                KvErrorId.CertificateInvalid, ErrorCategory.InvalidArgument, "-KeyFile needs -CertificateFile.")
-            {
-                EndsCommand = true,
-            };
+            throw KvConnectionException.Invalid(KvErrorId.CertificateInvalid, "-KeyFile needs -CertificateFile.");
         }
 
         if (file is null)

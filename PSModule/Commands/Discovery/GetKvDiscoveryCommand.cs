@@ -27,8 +27,8 @@ public sealed class GetKvDiscoveryCommand : RegistryCommandBase
     {
         WriteObject(Uri.TryCreate(text, UriKind.Absolute, out var url) && url.Scheme is "http" or "https"
             ? Ask(url, (registry, token) => registry.ReadAsync(url, Name, token))
-            : throw new KvConnectionException(
-                KvErrorId.EndpointInvalid, ErrorCategory.InvalidArgument,
+            : throw KvConnectionException.Invalid(
+                KvErrorId.EndpointInvalid,
                 $"'{text}' is not the URL of a discovery token. New-KvDiscoveryToken creates one."));
     });
 }

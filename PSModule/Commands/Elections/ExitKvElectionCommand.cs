@@ -22,9 +22,7 @@ public sealed class ExitKvElectionCommand : KvConnectedCommandBase
         UseHolderOf(candidacy);
         if (ShouldProcess($"election '{candidacy.Name}'", "Resign") && !Release(candidacy.Claim))
         {
-            throw new KvConnectionException(
-                KvErrorId.LeaseLost,
-                ErrorCategory.ResourceUnavailable,
+            throw KvConnectionException.LeaseLost(
                 $"The leadership of '{candidacy.Name}' was lost before this session resigned.");
         }
     });

@@ -128,7 +128,7 @@ public sealed class GetKvKeyCommand : KeySelectionCommandBase
         {
             return !MyInvocation.BoundParameters.ContainsKey(nameof(AsOf)) ? Revision
                 : Revision == 0 ? Send((client, call) => client.RevisionAtAsync(AsOf, call))
-                : throw new KvValueException(KvErrorId.ParameterConflict, ErrorCategory.InvalidArgument, "-AsOf and -Revision cannot be used together.");
+                : throw KvValueException.Conflict("-AsOf and -Revision cannot be used together.");
         }
         catch (KvException failure)
         {

@@ -72,15 +72,8 @@ public sealed class UseKvLeaseCommand : KvConnectedCommandBase
 
         if (!wasKept)
         {
-            Report(
-                new KvConnectionException(
-                    KvErrorId.LeaseLost,
-                    ErrorCategory.ResourceUnavailable,
-                    $"The lease {lease} ended while the script was running, and its keys were deleted.")
-                {
-                    EndsCommand = StopOnLoss && !ToleratesErrors,
-                },
-                lease);
+            var message = $"The lease {lease} ended while the script was running, and its keys were deleted.";
+            Report(KvConnectionException.LeaseLost(message, StopOnLoss && !ToleratesErrors), lease);
         }
 
         // For a warning, the next renewal is early enough.

@@ -66,9 +66,7 @@ public sealed class LockKvResourceCommand : LockCommandBase
         var expires = MyInvocation.BoundParameters.ContainsKey(nameof(TimeToLive));
         if (Owner is null || LeaseId != 0 || expires == NoExpiry.IsPresent)
         {
-            throw new KvValueException(
-                KvErrorId.ParameterConflict,
-                ErrorCategory.InvalidArgument,
+            throw KvValueException.Conflict(
                 "A lock that outlives its process needs -Owner and either -TimeToLive or -NoExpiry, "
                 + "and takes no -LeaseId.");
         }

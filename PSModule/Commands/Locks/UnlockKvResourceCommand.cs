@@ -66,9 +66,6 @@ public sealed class UnlockKvResourceCommand : KvConnectedCommandBase
         }
     }
 
-    private static KvConnectionException Lost(string message) =>
-        new(KvErrorId.LeaseLost, ErrorCategory.ResourceUnavailable, message);
-
     private void ReleaseHeld(KvLock held)
     {
         UseHolderOf(held);
@@ -79,7 +76,7 @@ public sealed class UnlockKvResourceCommand : KvConnectedCommandBase
 
         if (!Release(held.Claim))
         {
-            throw Lost($"The lock '{held.Name}' was lost before it was released.");
+            throw KvConnectionException.LeaseLost($"The lock '{held.Name}' was lost before it was released.");
         }
     }
 
@@ -94,7 +91,8 @@ public sealed class UnlockKvResourceCommand : KvConnectedCommandBase
         var row = Send((client, call) => client.RangeAsync(read, call)).Kvs.FirstOrDefault();
         if (row is null || !LockState.IsQueued(row.Lease))
         {
-            throw Lost($"No client has a claim with the key '{key}'. The lock was lost or already released.");
+            throw KvConnectionException.LeaseLost(
+                $"No client has a claim with the key '{key}'. The lock was lost or already released.");
         }
 
         Send((client, call) => OwnerLock.ReleaseAsync(client.Core, LockQueue.EntryOf(row), call));

@@ -58,13 +58,8 @@ public sealed class UseKvLockCommand : LockCommandBase
 
         if (!wasHeld)
         {
-            Report(
-                new KvConnectionException(
-                    KvErrorId.LeaseLost, ErrorCategory.ResourceUnavailable, $"The lock '{Name}' was lost while the script was running.")
-                {
-                    EndsCommand = StopOnLoss && !ToleratesErrors,
-                },
-                held);
+            var message = $"The lock '{Name}' was lost while the script was running.";
+            Report(KvConnectionException.LeaseLost(message, StopOnLoss && !ToleratesErrors), held);
         }
     }
 

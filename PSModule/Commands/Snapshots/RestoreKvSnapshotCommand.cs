@@ -137,9 +137,7 @@ public sealed class RestoreKvSnapshotCommand : NodeProgramCommandBase
     {
         if (At is not null && Revision > 0)
         {
-            End(
-                new KvValueException(KvErrorId.ParameterConflict, ErrorCategory.InvalidArgument, "-At and -Revision cannot be used together."),
-                Revision);
+            End(KvValueException.Conflict("-At and -Revision cannot be used together."), Revision);
         }
 
         if (DataDirectory is null)

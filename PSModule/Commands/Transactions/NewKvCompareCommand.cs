@@ -90,14 +90,10 @@ public sealed class NewKvCompareCommand : KvCommandBase
                 "LeaseId" => new KvCompare(keys, "Lease", Operator, LeaseId),
                 "Exists" when Exists => new KvCompare(keys, "Create", KvCompareOperator.Greater, 0L),
                 "Absent" when Absent => new KvCompare(keys, "Create", KvCompareOperator.Equal, 0L),
-                "Exists" or "Absent" => throw new KvValueException(
-                    KvErrorId.ParameterConflict,
-                    ErrorCategory.InvalidArgument,
+                "Exists" or "Absent" => throw KvValueException.Conflict(
                     $"-{ParameterSetName}:$false specifies no comparison. Use -Exists, -Absent, "
-                    + "or another comparison such as -Value.")
-                {
-                    EndsCommand = true,
-                },
+                    + "or another comparison such as -Value.",
+                    endsCommand: true),
                 "Unchanged" => new KvCompare(keys, "Mod", KvCompareOperator.Equal, Unchanged!.ModRevision),
                 _ => new KvCompare(keys, "Value", Operator, KvValue.Write(Value, AsJson, KvValue.DepthDefault)),
             });

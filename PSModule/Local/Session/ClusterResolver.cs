@@ -67,9 +67,8 @@ internal sealed class ClusterResolver(Func<string, string?> environment, Func<st
         // A CI system passes a variable that was never defined as empty text.
         if ((environment("ETCDCTL_PROFILE") ?? environment("ETCDCTL_ENDPOINTS")) is not null)
         {
-            throw new KvConnectionException(
+            throw KvConnectionException.Invalid(
                 KvErrorId.EndpointInvalid,
-                ErrorCategory.InvalidArgument,
                 "ETCDCTL_PROFILE or ETCDCTL_ENDPOINTS is set, but empty. Give it a value, or remove it.");
         }
 

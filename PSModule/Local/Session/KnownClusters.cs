@@ -31,9 +31,8 @@ internal static class KnownClusters
             found.Add(profile);
         }
 
-        return found.Count < 2 ? found.FirstOrDefault() : throw new KvConnectionException(
+        return found.Count < 2 ? found.FirstOrDefault() : throw KvConnectionException.Invalid(
             KvErrorId.ClusterMismatch,
-            ErrorCategory.InvalidArgument,
             $"Several clusters are named '{name}', at {string.Join(" and ", found.Select(static one => one.Endpoints.FirstOrDefault()))}. "
             + $"Pipe the nodes of a local one from Get-KvNode, or specify the file of a profile in {Path.Combine(ClusterStore.Home(), ClusterProfile.FolderName)}.");
     });

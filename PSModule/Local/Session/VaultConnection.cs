@@ -28,9 +28,8 @@ public static class VaultConnection
         var candidates = KvSession.BusyDefaults();
         if (!candidates.All(other => other.Repeats(candidates[0])))
         {
-            throw new KvConnectionException(
+            throw KvConnectionException.Invalid(
                 KvErrorId.ClusterMismatch,
-                ErrorCategory.InvalidArgument,
                 "The running scripts have different connections. Register the vault with the parameter Name or Endpoint.");
         }
 
