@@ -223,13 +223,8 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
             (RootCredential, _identity) = (status.Source.Client.Options.Credential, status.Source.Client.Options.Identity);
         }
 
-        _pipedName = PipedItem switch
-        {
-            KvCluster cluster when cluster.Endpoint == Endpoint => cluster.Name,
-            KvConnection other when other.Endpoint == Endpoint => other.ClusterName,
-            _ => null,
-        };
-        _pipedId = _given.Count == 0 ? FindPipedId() : null;
+        (_pipedName, var findId) = FindPipedCluster();
+        _pipedId = _given.Count == 0 ? findId : null;
         if (MyInvocation.BoundParameters.ContainsKey(nameof(Endpoint)))
         {
             // A piped item may lack endpoints, like a member that has not started. It selects no default.
@@ -287,15 +282,15 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
 
     /// <summary>An installed or imported cluster has a profile. A connection and its status pass on
     /// theirs.</summary>
-    private Func<ulong?>? FindPipedId()
+    private (string? Name, Func<ulong?>? FindId) FindPipedCluster()
     {
         return PipedItem switch
         {
             KvCluster cluster when cluster.Endpoint == Endpoint =>
-                () => KnownClusters.IdOf(cluster.Name, cluster.Endpoint),
-            KvConnection other when other.Endpoint == Endpoint => () => IdOf(other),
-            KvClusterStatus status when status.Endpoint == Endpoint => () => IdOf(status.Source),
-            _ => null,
+                (cluster.Name, () => KnownClusters.IdOf(cluster.Name, cluster.Endpoint)),
+            KvConnection other when other.Endpoint == Endpoint => (other.ClusterName, () => IdOf(other)),
+            KvClusterStatus status when status.Endpoint == Endpoint => (null, () => IdOf(status.Source)),
+            _ => (null, null),
         };
 
         static ulong? IdOf(KvConnection source) => source.Client.Cluster.HasProfile ? source.ClusterId : null;
@@ -451,17 +446,9 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
 
     private KvClient Open(IEnumerable<KvEndpoint> endpoints)
     {
-        var client = new KvClient(Options(endpoints));
-        try
-        {
-            client.Options.Endpoints.ToList().ForEach(client.Options.RequirePrivate);
-            return client;
-        }
-        catch (KvException)
-        {
-            client.Dispose();
-            throw;
-        }
+        var options = Options(endpoints);
+        options.Endpoints.ToList().ForEach(options.RequirePrivate);
+        return new KvClient(options);
     }
 
     private KvClientOptions Options(IEnumerable<KvEndpoint> endpoints) => new()
@@ -496,7 +483,8 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
         var key = KeyFile ?? (CertificateFile is null ? Variable("ETCDCTL_KEY") : null);
         if (file is null && KeyFile is not null)
         {
-            throw KvConnectionException.Invalid(KvErrorId.CertificateInvalid, "-KeyFile needs -CertificateFile.");
+            throw KvConnectionException.Invalid(
+                KvErrorId.CertificateInvalid, "-KeyFile needs -CertificateFile.");
         }
 
         if (file is null)
@@ -525,17 +513,16 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
         var known = client.Core.Members.InOrder().Select(KvClient.EndpointOf).ToList();
         var found = members.SelectMany(static m => m.ClientUrls ?? []).Select(KvEndpoint.Parse).ToList();
         // A failover must not take a connection from TLS to plain HTTP.
-        if (known.All(IsHttps) && found.FindAll(static url => !IsHttps(url)) is { Count: > 0 } plain)
+        var plain = found.FindAll(static url => !url.IsTls);
+        if (plain.Count > 0 && known.All(static url => url.IsTls))
         {
             var urls = string.Join(", ", plain.Select(static url => url.Text));
             WriteWarning($"Skipping {urls}, because this connection uses TLS.");
-            found = found.FindAll(IsHttps);
+            found = found.FindAll(static url => url.IsTls);
         }
 
         var wider = Open(known.Concat(found).GroupBy(static e => e.Text).Select(static g => g.First()));
         client.Dispose();
         return wider;
-
-        static bool IsHttps(KvEndpoint endpoint) => endpoint.Uri.Scheme == "https";
     }
 }
