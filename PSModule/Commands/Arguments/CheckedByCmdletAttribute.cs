@@ -10,7 +10,6 @@ namespace Kv.PowerShell.Commands;
 /// the statement, so a script would continue without its lock. This attribute passes a placeholder instead,
 /// which the cmdlet refuses: null for a class, and otherwise the minimum value of the type.</summary>
 /// <param name="type">The type of the parameter.</param>
-[AttributeUsage(AttributeTargets.Property | AttributeTargets.Field)]
 public sealed class CheckedByCmdletAttribute(Type type) : ArgumentTransformationAttribute
 {
     /// <summary>The type of the parameter.</summary>

@@ -9,7 +9,6 @@ using Kv.PowerShell.Model;
 namespace Kv.PowerShell.Commands;
 
 /// <summary>Lets a status or a cluster stand for a connection to it. An open connection is preferred, because it has the login.</summary>
-[AttributeUsage(AttributeTargets.Property | AttributeTargets.Field)]
 public sealed class ConnectionTransformationAttribute : ArgumentTransformationAttribute
 {
     /// <summary>The statement that opens a connection. Connect-KvCluster recognizes it.</summary>

@@ -7,7 +7,6 @@ namespace Kv.PowerShell.Commands;
 /// <summary>Works like [Credential], but prompts for a password only if the input is a user name. [Credential] also prompts for
 /// each piped object that is not a credential; this attribute leaves these to the parameters that bind by property
 /// name.</summary>
-[AttributeUsage(AttributeTargets.Property | AttributeTargets.Field)]
 public sealed class CredentialTransformationAttribute : ArgumentTransformationAttribute
 {
     private static readonly CredentialAttribute Asking = new();

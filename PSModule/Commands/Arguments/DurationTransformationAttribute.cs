@@ -5,7 +5,6 @@ using Kv.PowerShell.Client;
 namespace Kv.PowerShell.Commands;
 
 /// <summary>Converts time spans and durations such as 5m for an integer parameter. Rounds up to whole seconds.</summary>
-[AttributeUsage(AttributeTargets.Property | AttributeTargets.Field)]
 public sealed class DurationTransformationAttribute : ArgumentTransformationAttribute
 {
     /// <summary>True if the parameter counts days instead of seconds.</summary>

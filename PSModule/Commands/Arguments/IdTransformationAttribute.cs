@@ -12,7 +12,6 @@ namespace Kv.PowerShell.Commands;
 /// decimal, so text is parsed as hexadecimal if it starts with 0x, contains a letter from a to f, or has 16 digits like the lease
 /// ids of etcdctl.</summary>
 /// <param name="property">The property that contains an object's id: LeaseId or MemberId.</param>
-[AttributeUsage(AttributeTargets.Property | AttributeTargets.Field)]
 public sealed class IdTransformationAttribute(string property) : ArgumentTransformationAttribute
 {
     internal const string OfLease = "LeaseId";

@@ -9,7 +9,6 @@ namespace Kv.PowerShell.Commands;
 
 /// <summary>For keys and prefixes. A key, an item of a drive, its PSPath and the output of Convert-Path stand
 /// for their whole key, although their text is a path.</summary>
-[AttributeUsage(AttributeTargets.Property | AttributeTargets.Field)]
 public sealed class KeyTransformationAttribute : ArgumentTransformationAttribute
 {
     /// <inheritdoc/>

@@ -7,7 +7,6 @@ namespace Kv.PowerShell.Commands;
 
 /// <summary>For names, keys and paths from the pipeline. PowerShell converts any object to text, so a status would become the
 /// key "Healthy". This attribute leaves such objects to the other parameters.</summary>
-[AttributeUsage(AttributeTargets.Property | AttributeTargets.Field)]
 public sealed class NameTransformationAttribute : ArgumentTransformationAttribute
 {
     /// <inheritdoc/>

@@ -6,7 +6,6 @@ namespace Kv.PowerShell.Commands;
 
 /// <summary>Refuses a duration or an empty string as a revision or a number of revisions. PowerShell would convert 7d to 7, and an
 /// empty string to 0.</summary>
-[AttributeUsage(AttributeTargets.Property | AttributeTargets.Field)]
 public sealed class RevisionTransformationAttribute : ArgumentTransformationAttribute
 {
     /// <inheritdoc/>

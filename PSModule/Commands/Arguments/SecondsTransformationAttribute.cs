@@ -7,7 +7,6 @@ namespace Kv.PowerShell.Commands;
 
 /// <summary>Converts durations such as 5m to time spans. Numbers are seconds; PowerShell would treat them as ticks. Other types use
 /// the default conversion.</summary>
-[AttributeUsage(AttributeTargets.Property | AttributeTargets.Field)]
 public sealed class SecondsTransformationAttribute : ArgumentTransformationAttribute
 {
     /// <inheritdoc/>

@@ -7,7 +7,6 @@ namespace Kv.PowerShell.Commands;
 
 /// <summary>Refuses a plain-text password or token without repeating it. PowerShell's own error would include it, and so write it
 /// to $Error and transcripts.</summary>
-[AttributeUsage(AttributeTargets.Property | AttributeTargets.Field)]
 public sealed class SecretTransformationAttribute : ArgumentTransformationAttribute
 {
     /// <inheritdoc/>

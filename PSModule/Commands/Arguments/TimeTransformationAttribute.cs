@@ -7,7 +7,6 @@ namespace Kv.PowerShell.Commands;
 
 /// <summary>Refuses a typed time that has two meanings, and accepts the suffix UTC. A date with slashes begins with the month, because
 /// PowerShell converts dates to text that way.</summary>
-[AttributeUsage(AttributeTargets.Property | AttributeTargets.Field)]
 public sealed class TimeTransformationAttribute : ArgumentTransformationAttribute
 {
     /// <inheritdoc/>

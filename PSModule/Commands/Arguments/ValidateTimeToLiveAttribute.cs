@@ -4,7 +4,6 @@ using System.Management.Automation;
 namespace Kv.PowerShell.Commands;
 
 /// <summary>Accepts times above 0 and up to 9,000,000,000 seconds, like etcd.</summary>
-[AttributeUsage(AttributeTargets.Property | AttributeTargets.Field)]
 public sealed class ValidateTimeToLiveAttribute : ValidateArgumentsAttribute
 {
     private const double SecondsMax = 9_000_000_000;

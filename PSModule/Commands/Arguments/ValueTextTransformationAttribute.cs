@@ -6,7 +6,6 @@ namespace Kv.PowerShell.Commands;
 
 /// <summary>Converts a value to the text that Set-KvKey would store, and refuses other objects. PowerShell would convert an
 /// object to "@{port=80}".</summary>
-[AttributeUsage(AttributeTargets.Property | AttributeTargets.Field)]
 public sealed class ValueTextTransformationAttribute : ArgumentTransformationAttribute
 {
     /// <inheritdoc/>

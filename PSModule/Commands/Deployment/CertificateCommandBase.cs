@@ -72,7 +72,6 @@ public abstract class CertificateCommandBase : RolloutCommandBase
                 + "machine's store, use -Setting @{ 'cert-store' = 'LocalMachine/My' }.");
     }
 
-    [AttributeUsage(AttributeTargets.Property)]
     private sealed class FilesForAllAttribute : ArgumentTransformationAttribute
     {
         public override object? Transform(EngineIntrinsics engineIntrinsics, object? inputData) =>

@@ -9,7 +9,6 @@ namespace Kv.PowerShell.Local;
 
 /// <summary>Lets the name of a cluster stand for an open connection to it: the default one, or else the
 /// newest.</summary>
-[AttributeUsage(AttributeTargets.Property | AttributeTargets.Field)]
 public sealed class ConnectionNameAttribute : ArgumentTransformationAttribute
 {
     /// <summary>True for a parameter that takes an array. A name then stands for all its
