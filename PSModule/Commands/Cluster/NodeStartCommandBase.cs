@@ -1,6 +1,7 @@
 using System.Linq;
 using System.Management.Automation;
 using Kv.PowerShell.Local;
+using Kv.PowerShell.Model;
 
 namespace Kv.PowerShell.Commands;
 
@@ -30,8 +31,20 @@ public abstract class NodeStartCommandBase : NodeSelectionCommandBase
     [Parameter]
     public SwitchParameter PassThru { get; set; }
 
+    /// <inheritdoc/>
+    protected override void EndProcessing()
+    {
+        var nodes = Selected.ToList();
+        if (nodes.Count > 0)
+        {
+            Try(NodePath, () => Start(nodes, Starter()));
+        }
+    }
+
+    private protected abstract void Start(List<KvNode> nodes, NodeStarter starter);
+
     /// <exception cref="Errors.KvNodeException">The program was not found.</exception>
-    private protected NodeStarter Starter()
+    private NodeStarter Starter()
     {
         var program = NodeProgram.Find(this, NodePath);
         WriteVerbose($"Using the program {program}.");

@@ -19,28 +19,18 @@ public sealed class RestartKvNodeCommand : NodeStartCommandBase
     [UnsetTransformation(false)]
     public SwitchParameter Force { get; set; }
 
-    /// <inheritdoc/>
-    protected override void EndProcessing()
+    private protected override void Start(List<KvNode> nodes, NodeStarter starter)
     {
-        var nodes = Selected.ToList();
-        if (nodes.Count == 0)
+        var stopper = new NodeStopper(this, Force, StopSeconds);
+        for (var i = 0; i < nodes.Count; i++)
         {
-            return;
-        }
-
-        Try(NodePath, () =>
-        {
-            var starter = Starter();
-            var stopper = new NodeStopper(this, Force, StopSeconds);
-            for (var i = 0; i < nodes.Count; i++)
+            if (ShouldProcess(nodes[i].Name, Force ? "Kill and start again" : "Restart")
+                && !TryRestart(nodes[i], stopper, starter))
             {
-                if (ShouldProcess(nodes[i].Name, Force ? "Kill and start again" : "Restart") && !TryRestart(nodes[i], stopper, starter))
-                {
-                    WarnOfRest(nodes.Skip(i + 1));
-                    return;
-                }
+                WarnOfRest(nodes.Skip(i + 1));
+                return;
             }
-        });
+        }
     }
 
     private bool TryRestart(KvNode node, NodeStopper stopper, NodeStarter starter)

@@ -14,24 +14,13 @@ public sealed class StartKvNodeCommand : NodeStartCommandBase
     [Parameter]
     public SwitchParameter NoWait { get; set; }
 
-    /// <inheritdoc/>
-    protected override void EndProcessing()
+    private protected override void Start(List<KvNode> nodes, NodeStarter starter)
     {
-        var nodes = Selected.ToList();
-        if (nodes.Count == 0)
+        var started = starter.Start(nodes.Where(n => n.State == KvNodeState.Running || ShouldProcess(n.Name, "Start")));
+        if (!NoWait)
         {
-            return;
+            starter.WaitUntilReady(started);
         }
-
-        Try(NodePath, () =>
-        {
-            var starter = Starter();
-            var started = starter.Start(nodes.Where(n => n.State == KvNodeState.Running || ShouldProcess(n.Name, "Start")));
-            if (!NoWait)
-            {
-                starter.WaitUntilReady(started);
-            }
-        });
 
         if (PassThru)
         {
