@@ -1,4 +1,3 @@
-using System.Security.Cryptography;
 using Grpc.Core;
 using Kv.Client.Transport;
 using Kv.Node.Protos;

@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using Kv.PowerShell.Client.Json;
-using Kv.PowerShell.Errors;
 
 namespace Kv.PowerShell.Client;
 

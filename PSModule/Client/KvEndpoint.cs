@@ -1,7 +1,6 @@
 // One URL of the cluster.
 
 using System;
-using System.Management.Automation;
 using System.Net;
 using System.Net.Sockets;
 using System.Text.RegularExpressions;

@@ -2,7 +2,6 @@
 
 using System;
 using System.IO;
-using System.Security.Cryptography;
 using System.Threading;
 using System.Threading.Tasks;
 using Kv.PowerShell.Client.Json;

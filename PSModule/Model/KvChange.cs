@@ -1,6 +1,5 @@
 using System.Collections.Generic;
 using Kv.PowerShell.Client;
-using Kv.PowerShell.Client.Json;
 using Kv.PowerShell.Errors;
 
 namespace Kv.PowerShell.Model;

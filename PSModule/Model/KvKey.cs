@@ -1,6 +1,5 @@
 using System;
 using Kv.PowerShell.Client;
-using Kv.PowerShell.Client.Json;
 
 namespace Kv.PowerShell.Model;
 

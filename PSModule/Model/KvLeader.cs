@@ -1,5 +1,4 @@
 using System.Globalization;
-using Kv.PowerShell.Client;
 
 namespace Kv.PowerShell.Model;
 

@@ -1,7 +1,6 @@
 using System.CommandLine;
 using Kv.Ctl.Connecting;
 using Kv.Ctl.Output;
-using Kv.Node.Net;
 using Kv.Node.Options;
 using Kv.Node.Platform;
 

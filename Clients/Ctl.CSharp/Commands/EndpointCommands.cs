@@ -1,7 +1,6 @@
 // The commands under "endpoint". Each sends requests to all given members.
 using System.CommandLine;
 using System.Diagnostics;
-using Google.Protobuf;
 using Kv.Ctl.CommandLine;
 using Kv.Ctl.Connecting;
 using Kv.Ctl.Output;

@@ -1,5 +1,4 @@
 // The commands for snapshot files. kvnode, which is in the same folder, reads them.
-using System.ComponentModel;
 using System.Diagnostics;
 using System.Text.Json;
 using Kv.Ctl.CommandLine;

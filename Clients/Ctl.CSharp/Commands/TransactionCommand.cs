@@ -1,4 +1,3 @@
-using Google.Protobuf;
 using Kv.Ctl.CommandLine;
 using Kv.Ctl.Output;
 using Kv.Node.Protos;

@@ -1,4 +1,3 @@
-using Kv.Ctl.CommandLine;
 using Kv.Ctl.Output;
 
 namespace Kv.Ctl.Commands;

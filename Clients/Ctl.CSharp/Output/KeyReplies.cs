@@ -1,4 +1,3 @@
-using Google.Protobuf;
 using Kv.Node.Protos;
 
 namespace Kv.Ctl.Output;

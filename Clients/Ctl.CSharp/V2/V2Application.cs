@@ -1,4 +1,3 @@
-using System.CommandLine;
 using Kv.Ctl.CommandLine;
 using Kv.Ctl.Output;
 

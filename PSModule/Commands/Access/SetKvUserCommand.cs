@@ -1,7 +1,6 @@
 using System.Management.Automation;
 using System.Net;
 using System.Security;
-using Kv.PowerShell.Client;
 using Kv.PowerShell.Client.Json;
 
 namespace Kv.PowerShell.Commands;

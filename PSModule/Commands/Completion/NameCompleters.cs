@@ -3,8 +3,6 @@ using System.Collections;
 using System.Collections.Generic;
 using System.Globalization;
 using System.Linq;
-using System.Management.Automation;
-using System.Management.Automation.Language;
 using System.Threading.Tasks;
 using Kv.PowerShell.Client;
 using Kv.PowerShell.Client.Json;

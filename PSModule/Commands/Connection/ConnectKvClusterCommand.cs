@@ -7,7 +7,6 @@ using System.Security;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 using System.Text.RegularExpressions;
-using Kv.Node.Net;
 using Kv.Node.Options;
 using Kv.PowerShell.Client;
 using Kv.PowerShell.Errors;

@@ -2,8 +2,6 @@ using System;
 using System.IO;
 using System.Management.Automation;
 using Kv.PowerShell.Client;
-using Kv.PowerShell.Errors;
-using Kv.PowerShell.Model;
 
 namespace Kv.PowerShell.Commands;
 
