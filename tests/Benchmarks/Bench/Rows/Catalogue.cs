@@ -18,6 +18,13 @@ internal static class Catalogue
         Secure("tls-put", "put, 300 clients", [.. Calls("puts/s", null), Cpu("each", 0.33)], cluster => PutBy(cluster, 30, ClientsEach)) with { Pace = Pace.Quick },
         Secure("tls-get", "get, 300 clients", [.. Calls("gets/s", null), Cpu("each", 0.25)], cluster => Get(cluster, isSerializable: false, 30)) with { Pace = Pace.Quick },
         Secure(
+            "tls-put-apart", "put, 300 clients with a connection each",
+            [.. Calls("puts/s", 3), Cpu("each", 0.3)], cluster => PutBy(cluster, 300, clientsEach: 1)),
+        Secure(
+            "tls-get-apart", "get, 300 clients with a connection each",
+            [.. Calls("gets/s", 3), Cpu("each", 0.3)],
+            cluster => Get(cluster, isSerializable: false, 300, clientsEach: 1)),
+        Secure(
             "tls-watch", "1,000 watchers on one key, under puts", [.. Events, Cpu("each", format: "F2")],
             cluster => new Watching(cluster, 1_000, 1, 10)),
         Secure(
@@ -234,9 +241,13 @@ internal static class Catalogue
         };
     }
 
-    private static UnaryCalls Get(Cluster cluster, bool isSerializable, int connections = Connections) => Filled(
-        new UnaryCalls(cluster, connections, ClientsEach) { Requests = new Gets('g', Keys, isSerializable, Clients) },
-        'g', Keys, Text.ValueBytes);
+    private static UnaryCalls Get(
+        Cluster cluster, bool isSerializable, int connections = Connections, int clientsEach = ClientsEach)
+    {
+        var gets = new Gets('g', Keys, isSerializable, Clients);
+        var calls = new UnaryCalls(cluster, connections, clientsEach) { Requests = gets };
+        return Filled(calls, 'g', Keys, Text.ValueBytes);
+    }
 
     private static UnaryCalls GetLarge(Cluster cluster) => Filled(
         new UnaryCalls(cluster, 10, 10) { Requests = new Gets('l', Keys, isSerializable: false, 100) }, 'l', Keys, 8_000);
