@@ -166,6 +166,7 @@ module internal Access =
             | Command.V2Write _
             | Command.V2Expire _
             | Command.TokenIssue _
+            | Command.TokenEnd _
             | Command.Nothing
             | Command.FollowEtcd _
             | Command.LeaveEtcd

@@ -76,3 +76,5 @@ type Command =
     /// Every member supports changes and records. From here on, the log and snapshots contain them.
     | EnableChanges
     | Change of Request: ChangeRequest
+    /// A user has signed out. `Now` is the proposer's clock in seconds since 1970. Needs `EnableChanges`.
+    | TokenEnd of Token: EndedToken * Now: int64

@@ -83,6 +83,9 @@ module internal CommandTag =
     [<Literal>]
     let TokenIssue = 51uy
 
+    [<Literal>]
+    let TokenEnd = 52uy
+
     /// An etcd entry follows, exactly as etcd wrote it.
     [<Literal>]
     let Etcd = 60uy
@@ -208,6 +211,10 @@ module private CommandFields =
             writer.Text user
             writer.Varint revision
             writer.Bytes(ReadOnlySpan<byte> digest)
+        | Command.TokenEnd(token, now) ->
+            writer.Byte CommandTag.TokenEnd
+            AuthCodec.writeEnded writer token
+            writer.Signed now
         | Command.Nothing -> writer.Byte CommandTag.Nothing
         | Command.FollowEtcd release ->
             writer.Byte CommandTag.FollowEtcd
@@ -258,6 +265,10 @@ module private CommandFields =
         let revision = reader.Varint()
         Command.TokenIssue(user, revision, reader.Bytes().ToArray())
 
+    let private readTokenEnd (reader: byref<FieldReader>) : Command =
+        let token = AuthCodec.readEnded &reader
+        Command.TokenEnd(token, reader.Signed())
+
     let private readAlarm (reader: byref<FieldReader>) (isRaise: bool) : Command =
         let node = reader.Fixed64()
         let kind = readAlarmKind &reader
@@ -291,6 +302,7 @@ module private CommandFields =
         | CommandTag.Downgrade -> Command.Downgrade(reader.Text())
         | CommandTag.Auth -> Command.Auth(AuthCodec.read &reader)
         | CommandTag.TokenIssue -> readToken &reader
+        | CommandTag.TokenEnd -> readTokenEnd &reader
         | CommandTag.Nothing -> Command.Nothing
         | CommandTag.FollowEtcd -> Command.FollowEtcd(reader.Text())
         | CommandTag.LeaveEtcd -> Command.LeaveEtcd
@@ -356,6 +368,7 @@ type CommandCodec private () =
         | Command.Downgrade _
         | Command.Auth _
         | Command.TokenIssue _
+        | Command.TokenEnd _
         | Command.Nothing
         | Command.FollowEtcd _
         | Command.LeaveEtcd

@@ -376,6 +376,7 @@ module internal EtcdRequest =
         | Command.Nothing
         | Command.LeaveEtcd
         | Command.EnableChanges
+        | Command.TokenEnd _
         | Command.Change _ -> ValueNone
 
     let private write requestId (command: Command) (caller: Caller) : byte[] voption =

@@ -321,6 +321,14 @@ type internal StoreEditor(start: StoreData, values: ComparedValues, mayDefer: bo
 
                 struct (StoreError.None, reply)
 
+    let endToken (ended: EndedToken) (now: int64) : struct (StoreError * Reply) =
+        if not hasChanges then
+            refused StoreError.Malformed
+        else
+            let struct (error, next) = AuthEdit.endToken auth ended now
+            auth <- next
+            if error = StoreError.None then empty () else refused error
+
     /// The error from active alarms. They do not affect the v2 tree.
     let refusal (command: Command) : StoreError =
         let corrupt =
@@ -359,6 +367,7 @@ type internal StoreEditor(start: StoreData, values: ComparedValues, mayDefer: bo
         | Command.Downgrade _
         | Command.Auth _
         | Command.TokenIssue _
+        | Command.TokenEnd _
         | Command.Nothing
         | Command.FollowEtcd _
         | Command.LeaveEtcd
@@ -389,6 +398,7 @@ type internal StoreEditor(start: StoreData, values: ComparedValues, mayDefer: bo
         | Command.Downgrade target -> takeCluster (ClusterState.downgrade cluster target)
         | Command.Auth change -> changeAuth change
         | Command.TokenIssue(user, revision, digest) -> issueToken user revision digest
+        | Command.TokenEnd(ended, now) -> endToken ended now
         | Command.Nothing -> empty ()
         | Command.FollowEtcd release -> takeAlarms (ClusterState.followEtcd cluster release)
         | Command.LeaveEtcd ->

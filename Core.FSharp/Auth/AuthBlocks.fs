@@ -1,5 +1,5 @@
 // Users and roles in snapshots: blocks of records in the order one Head, any Roles by name, any Users by
-// name.
+// name, any Ended tokens.
 namespace Kv.Core.Auth
 
 open System
@@ -19,6 +19,9 @@ module internal AuthBlocks =
 
     [<Literal>]
     let User = 3uy
+
+    [<Literal>]
+    let Ended = 4uy
 
     let private writeHead (writer: FieldWriter) (state: AuthState) : unit =
         writer.Byte Head
@@ -41,6 +44,12 @@ module internal AuthBlocks =
                     fun writer ->
                         writer.Byte User
                         AuthCodec.writeUser writer user
+
+            for token in EndedTokens.all state.Tables.Ended do
+                yield
+                    fun writer ->
+                        writer.Byte Ended
+                        AuthCodec.writeEnded writer token
         }
 
 /// Restores the state. Checks everything that the reducer relies on.
@@ -50,6 +59,7 @@ type internal AuthBlockReader() =
     let mutable revision = 0UL
     let mutable roles: Map<string, Role> = Map.empty
     let users = List<User>()
+    let mutable ended: EndedTokens = Map.empty
     let mutable kind = 0uy
     let mutable last = ""
 
@@ -95,13 +105,21 @@ type internal AuthBlockReader() =
         else
             users.Add user
 
+    let readEnded (reader: byref<FieldReader>) =
+        let token = AuthCodec.readEnded &reader
+        kind <- AuthBlocks.Ended
+
+        if not reader.IsFailed then
+            ended <- EndedTokens.add ended token
+
     member _.Read(reader: byref<FieldReader>) : unit =
         while reader.Left > 0 do
             match reader.Byte() with
             | AuthBlocks.Head -> readHead &reader
             | AuthBlocks.Role when kind <> 0uy -> readRole &reader
             | AuthBlocks.User when kind <> 0uy -> readUser &reader
+            | AuthBlocks.Ended when kind <> 0uy -> readEnded &reader
             | _ -> reader.Fail()
 
     member _.Complete() : AuthState =
-        AuthEdit.create isEnabled revision users roles
+        AuthEdit.create isEnabled revision users roles |> AuthEdit.withEnded ended

@@ -95,6 +95,16 @@ module internal AuthCodec =
         let hash = reader.Text()
         User(name, hash, reader.Texts())
 
+    let writeEnded (writer: FieldWriter) (token: EndedToken) : unit =
+        writer.Text token.User
+        writer.Text token.Digest
+        writer.Signed token.Expiry
+
+    let readEnded (reader: byref<FieldReader>) : EndedToken =
+        let user = reader.Text()
+        let digest = reader.Text()
+        EndedToken(user, digest, reader.Signed())
+
     let private writeTwo (writer: FieldWriter) (tag: byte) (first: string) (second: string) : unit =
         writer.Byte tag
         writer.Text first

@@ -222,6 +222,24 @@ module internal AuthEdit =
             else
                 withRole state (AuthTables.holdersOf name state.Tables) (Role(name, others))
 
+    /// Keeps the revision, because a new one would end the signed tokens of all users.
+    let withEnded (ended: EndedTokens) (state: AuthState) : AuthState =
+        let tables = { state.Tables with Ended = ended }
+        AuthState(state.IsEnabled, state.Revision, tables, state.Restricted)
+
+    /// Lists a token as ended. A full list refuses it, because dropping another would make that valid again.
+    let endToken (state: AuthState) (token: EndedToken) (now: int64) =
+        let ended = EndedTokens.withoutExpired now state.Tables.Ended
+
+        if not state.IsEnabled then
+            refused StoreError.AuthNotEnabled state
+        elif state.IsTokenEnded(token.User, token.Digest) then
+            refused StoreError.None state
+        elif EndedTokens.hasRoom token.User ended then
+            struct (StoreError.None, withEnded (EndedTokens.add ended token) state)
+        else
+            refused StoreError.InvalidAuthManagement state
+
     /// The state after a change. Returns the same object if the change had no effect or was refused.
     let apply (state: AuthState) (change: AuthChange) (rules: GrantRules) =
         match change with

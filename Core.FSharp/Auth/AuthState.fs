@@ -78,6 +78,13 @@ type AuthState
         | Some entry -> entry.Role
         | None -> null
 
+    /// True if any token of this user is listed as ended.
+    member _.HasEndedTokens(user: string) : bool = tables.Ended.ContainsKey user
+
+    /// True if the user has signed out with the token that has this digest.
+    member _.IsTokenEnded(user: string, digest: string) : bool =
+        Map.tryFind user tables.Ended |> Option.exists (Map.containsKey digest)
+
     /// The users that may have lost a permission since an older state; null if that can be anybody.
     member _.RestrictedSince(older: AuthState) : string seq =
         let changes = revision - older.Revision

@@ -50,6 +50,8 @@ type internal AuthTables = {
     Roles: Map<string, RoleEntry>
     /// The names of the users that have each role. The role itself need not exist.
     Holders: Map<string, Set<string>>
+    /// Has a fixed maximum size, and is not part of `Bytes`.
+    Ended: EndedTokens
     /// The sum of `AuthBytes`.
     Bytes: int64
 }
@@ -60,6 +62,7 @@ module internal AuthTables =
         Users = Map.empty
         Roles = Map.empty
         Holders = Map.empty
+        Ended = Map.empty
         Bytes = 0L
     }
 

@@ -19,7 +19,7 @@ namespace Kv.Node.Console;
 /// everything else, its pages use the API like any other client.</summary>
 internal sealed class ConsoleHttp(
     ReplicatedStore store, NodeOptions options, RpcGate gate, ClusterFigures cluster, LeaderChange leader,
-    KeyQuestions questions, RpcCatalog rpcs)
+    KeyQuestions questions, RpcCatalog rpcs, SignOuts signOuts)
 {
     private const string Root = "/console";
 
@@ -85,6 +85,12 @@ internal sealed class ConsoleHttp(
             return;
         }
 
+        if (path is "api/signout" && HttpMethods.IsPost(context.Request.Method))
+        {
+            await ServeSignOutAsync(context);
+            return;
+        }
+
         if (path is "api/leader" or "api/yaml" && HttpMethods.IsPost(context.Request.Method))
         {
             await (path == "api/leader" ? ServeLeaderAsync(context) : ServeYamlAsync(context));
@@ -139,6 +145,14 @@ internal sealed class ConsoleHttp(
         await leader.MoveToAsync(member, context.RequestAborted);
         await AnswerAsync(context, ReadSettings(), ConsoleJson.Default.ConsoleSettings);
     });
+
+    /// <summary>Serves POST api/signout, which ends the caller's token on all members.</summary>
+    private Task ServeSignOutAsync(HttpContext context) =>
+        ServeAllowedAsync(context, AccessRule.Open, async () =>
+        {
+            await signOuts.EndAsync(CallOrigin.OfGateway(context), context.RequestAborted);
+            await AnswerAsync(context, ReadSettings(), ConsoleJson.Default.ConsoleSettings);
+        });
 
     /// <summary>Serves POST api/yaml to callers who may request a member's status.</summary>
     private Task ServeYamlAsync(HttpContext context) => ServeAllowedAsync(context, AccessRule.User, async () =>

@@ -82,6 +82,7 @@ internal static class ClientApi
             .AddSingleton(services => new CallLog(
                 options, engine.Store, services.GetRequiredService<ILogger<CallLog>>(), TimeProvider.System))
             .AddSingleton<RpcGate>()
+            .AddSingleton<SignOuts>()
             .AddSingleton<LeaderMonitor>()
             .AddSingleton<KvCalls>()
             .AddSingleton<ChangeCalls>()

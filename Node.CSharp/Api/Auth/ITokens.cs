@@ -17,4 +17,7 @@ internal interface ITokens
 
     /// <summary>Returns the user of a token; null if the token is invalid.</summary>
     ValueTask<Caller?> FindAsync(string text, CancellationToken token);
+
+    /// <summary>Returns when a valid token expires if nobody uses it, in seconds since 1970.</summary>
+    long ExpiryOf(string text, DateTimeOffset now);
 }

@@ -19,6 +19,8 @@ internal sealed partial class JwtTokens(JwtOptions options, JwtKey key, TimeProv
 {
     private const int CachedMax = 10_000;
 
+    private const int IdLength = 16;
+
     /// <summary>Maximum length of an accepted token.</summary>
     private const int LengthMax = 8 << 10;
 
@@ -47,7 +49,10 @@ internal sealed partial class JwtTokens(JwtOptions options, JwtKey key, TimeProv
         }
 
         var expiry = clock.GetUtcNow() + options.Ttl;
-        var claims = JsonSerializer.Serialize(new Claims(user, revision, expiry.ToUnixTimeSeconds()), Json.Default.Claims);
+        // Without an ID, two logins within one second would get the same token, and would end together.
+        var id = RandomNumberGenerator.GetHexString(IdLength);
+        var content = new Claims(user, revision, expiry.ToUnixTimeSeconds()) { Id = id };
+        var claims = JsonSerializer.Serialize(content, Json.Default.Claims);
         return Task.FromResult(_handler.CreateToken(claims, new SigningCredentials(_rules.IssuerSigningKey, options.Method)));
     }
 
@@ -79,13 +84,18 @@ internal sealed partial class JwtTokens(JwtOptions options, JwtKey key, TimeProv
         return claims.NotBefore <= now && now < claims.Expiry ? Caller.User(claims.UserName, claims.Revision) : null;
     }
 
+    public long ExpiryOf(string text, DateTimeOffset now) => ClaimsOf(new JsonWebToken(text))!.Expiry;
+
+    private static Claims? ClaimsOf(JsonWebToken token) =>
+        JsonSerializer.Deserialize(Base64UrlEncoder.DecodeBytes(token.EncodedPayload), Json.Default.Claims);
+
     /// <summary>Returns the claims of a token; null if it is malformed or its signature is invalid.</summary>
     private async Task<Claims?> VerifyAsync(string text)
     {
         try
         {
             return await _handler.ValidateTokenAsync(text, _rules) is { IsValid: true, SecurityToken: JsonWebToken { IsEncrypted: false } verified }
-                && JsonSerializer.Deserialize(Base64UrlEncoder.DecodeBytes(verified.EncodedPayload), Json.Default.Claims) is { UserName.Length: > 0 } claims
+                && ClaimsOf(verified) is { UserName.Length: > 0 } claims
                 ? claims
                 : null;
         }
@@ -99,7 +109,11 @@ internal sealed partial class JwtTokens(JwtOptions options, JwtKey key, TimeProv
         [property: JsonPropertyName("username")] string UserName,
         [property: JsonPropertyName("revision")] ulong Revision,
         [property: JsonPropertyName("exp")] long Expiry,
-        [property: JsonPropertyName("nbf"), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] double NotBefore = 0);
+        [property: JsonPropertyName("nbf"), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] double NotBefore = 0)
+    {
+        [JsonPropertyName("jti")]
+        public string? Id { get; init; }
+    }
 
     [JsonSerializable(typeof(Claims))]
     private sealed partial class Json : JsonSerializerContext;

@@ -180,6 +180,7 @@ internal sealed class RpcGate(
             if (identities is not null && IdentityLogins.IsLogin(text))
             {
                 var identity = await identities.FindAsync(text, origin.Metadata, auth, token) ?? throw EtcdErrors.InvalidAuthToken;
+                RefuseEnded(identity.User, text);
                 origin.Caller?.Workload = identity.Workload;
                 return Logged(Caller.User(identity.User, auth.Revision, identity.Workload.Author), origin);
             }
@@ -190,6 +191,7 @@ internal sealed class RpcGate(
                 await DemandCurrentAsync(caller, token);
             }
 
+            RefuseEnded(caller.Name, text);
             return Logged(caller, origin);
         }
 
@@ -256,6 +258,16 @@ internal sealed class RpcGate(
     {
         origin.Caller?.Name = caller.Name;
         return caller;
+    }
+
+    /// <summary>Reads the state again, because verifying the token may have waited for newer
+    /// entries.</summary>
+    private void RefuseEnded(string user, string text)
+    {
+        if (SignOuts.HasEnded(store.State.Auth, user, text))
+        {
+            throw SignOuts.Refusal;
+        }
     }
 
     /// <summary>Over TLS, browsers speak HTTP/2, so a page can imitate a gRPC call.</summary>

@@ -31,12 +31,14 @@ internal sealed class SimpleTokens : ITokens
     private readonly ReplicatedStore _store;
     private readonly TokenTable _tokens;
     private readonly LimitWarning _warning;
+    private readonly TimeSpan _ttl;
 
     public SimpleTokens(NodeContext node, ReplicatedStore store)
     {
         var memory = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
         var countMax = (int)Math.Min(TokensMax, memory / MemoryPerToken);
         _store = store;
+        _ttl = node.Options.AuthTokenTtl;
         _tokens = new((long)node.Options.AuthTokenTtl.TotalMilliseconds, countMax);
         _warning = new(
             node,
@@ -94,9 +96,16 @@ internal sealed class SimpleTokens : ITokens
             return null;
         }
 
-        entry.UsedAt = Environment.TickCount64;
+        // An ended token must expire here before the cluster forgets that it has ended.
+        if (!SignOuts.HasEnded(auth, entry.User, text))
+        {
+            entry.UsedAt = Environment.TickCount64;
+        }
+
         return Caller.User(entry.User, auth.Revision);
     }
+
+    public long ExpiryOf(string text, DateTimeOffset now) => (now + _ttl).ToUnixTimeSeconds();
 
     private static byte[] Digest(string letters) => SHA256.HashData(Encoding.ASCII.GetBytes(letters));
 

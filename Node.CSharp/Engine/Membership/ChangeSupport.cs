@@ -48,28 +48,38 @@ internal sealed class ChangeSupport(
     /// <exception cref="EtcdException">A member may not support changes, or the proposal failed.</exception>
     public async ValueTask RequireAsync(CallToken token)
     {
+        if (await TryRequireAsync(token) is { } obstacle)
+        {
+            throw ChangeErrors.NotEnabled(obstacle);
+        }
+    }
+
+    /// <summary>Returns why a member may not support changes; null once they are enabled.</summary>
+    /// <exception cref="EtcdException">The proposal failed.</exception>
+    public async ValueTask<string?> TryRequireAsync(CallToken token)
+    {
         var state = store.State;
         if (state.HasChanges)
         {
-            return;
+            return null;
         }
 
         if (state.Etcd is not null)
         {
-            throw ChangeErrors.NotEnabled("the cluster has etcd members");
+            return "the cluster has etcd members";
         }
 
         var requests = OthersIn(state).Select(member => FindObstacleAsync(member, token)).ToArray();
         if ((await Task.WhenAll(requests)).OfType<string>().FirstOrDefault() is { } obstacle)
         {
-            throw ChangeErrors.NotEnabled(obstacle);
+            return obstacle;
         }
 
         // The state may have been outdated, or a member may have been added since.
         var current = await store.ReadAsync(token);
         if (!current.Members.All(now => state.Members.Any(asked => asked.Id == now.Id)))
         {
-            throw ChangeErrors.NotEnabled("a member has just been added");
+            return "a member has just been added";
         }
 
         if (!store.State.HasChanges)
@@ -77,6 +87,8 @@ internal sealed class ChangeSupport(
             await store.ProposeOwnAsync(Command.EnableChanges, token);
             node.Logger.ChangesEnabled();
         }
+
+        return null;
     }
 
     private IEnumerable<Member> OthersIn(StoreState state) =>

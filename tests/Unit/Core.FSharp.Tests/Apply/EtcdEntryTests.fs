@@ -85,6 +85,7 @@ let private isTheSame (command: Command) =
     | Command.V2Write _
     | Command.V2Expire _
     | Command.TokenIssue _
+    | Command.TokenEnd _
     | Command.MemberAdd _
     | Command.MemberRemove _
     | Command.MemberPromote _

@@ -263,6 +263,48 @@ let ``a token is issued to a user as he is at that place in the log`` () =
     Assert.Equal(StoreError.AuthOldRevision, store.Fail(issue "reader" (revision - 1UL)))
     Assert.Equal(StoreError.UserNotFound, store.Fail(issue "x" revision))
 
+let private ending (name: string) (digest: string) (now: int64) =
+    Command.TokenEnd(EndedToken(name, digest, 100L), now)
+
+[<Fact>]
+let ``an ended token survives a snapshot, and is forgotten a day after its expiry`` () =
+    let store = secured ()
+    let revision = store.State.Auth.Revision
+    Assert.Equal(StoreError.Malformed, store.Fail(ending "reader" "a" 0L))
+    store.Run Command.EnableChanges
+    store.Run(ending "reader" "a" 0L)
+    store.Run(ending "writer" "b" (100L + EndedTokens.MarginSeconds))
+
+    let loaded = (Snapshot.read (Snapshot.blocks store.State)).Auth
+    Assert.Equal(revision, loaded.Revision)
+    Assert.True(loaded.IsTokenEnded("reader", "a"))
+    Assert.True(loaded.IsTokenEnded("writer", "b"))
+    Assert.False(loaded.IsTokenEnded("reader", "b"))
+
+    store.Run(ending "writer" "c" (101L + EndedTokens.MarginSeconds))
+    Assert.False(store.State.Auth.HasEndedTokens "reader")
+
+[<Fact>]
+let ``a user with too many ended tokens is refused, and other users are not`` () =
+    let store = secured ()
+    store.Run Command.EnableChanges
+
+    for number in 1 .. EndedTokens.PerUserMax do
+        store.Run(ending "reader" (string number) 0L)
+
+    Assert.Equal(StoreError.InvalidAuthManagement, store.Fail(ending "reader" "more" 0L))
+    store.Run(ending "reader" "1" 0L)
+    store.Run(ending "writer" "more" 0L)
+
+[<Fact>]
+let ``the list of ended tokens has a maximum size`` () =
+    let ofUsers (count: int) =
+        Seq.init count (fun user -> EndedToken(string user, "a", 0L))
+        |> Seq.fold EndedTokens.add Map.empty
+
+    Assert.True(EndedTokens.hasRoom "new" (ofUsers (EndedTokens.CountMax - 1)))
+    Assert.False(EndedTokens.hasRoom "new" (ofUsers EndedTokens.CountMax))
+
 [<Fact>]
 let ``users see themselves and the roles they hold`` () =
     let store = secured ()
