@@ -52,7 +52,7 @@ export async function signIn(name, password) {
 
 /** Signs in with Kerberos. The browser sends a ticket when the node asks for one, if its policy allows that. */
 export async function signInWithDomain(name) {
-  signOut();
+  forgetLogin();
   const login = await send(name ? `kv/kerberos?user=${encodeURIComponent(name)}` : 'kv/kerberos', { method: 'POST' }, patienceMs, false);
   sessionStorage.setItem(tokenKey, login.token);
   sessionStorage.setItem(userKey, login.user);
@@ -64,7 +64,21 @@ export function principal() {
   return sessionStorage.getItem(principalKey);
 }
 
-export function signOut() {
+/** Ends the login on all members. This tab forgets the token at once, even if the request then fails. */
+export async function signOut() {
+  const headers = { Authorization: sessionStorage.getItem(tokenKey) };
+  forgetLogin();
+  try {
+    // With keepalive, the request also completes if the user closes the tab.
+    await send('console/api/signout', { method: 'POST', headers, keepalive: true }, patienceMs, false);
+  } catch (error) {
+    if (!endsLogin(error)) {
+      throw error;
+    }
+  }
+}
+
+export function forgetLogin() {
   sessionStorage.removeItem(principalKey);
   sessionStorage.removeItem(tokenKey);
   sessionStorage.removeItem(userKey);
@@ -154,17 +168,20 @@ async function send(path, request, patience = patienceMs, mayEndSession = true) 
 
 function refusal({ code, grpc_code: grpcCode, message, error }, token) {
   const refused = new ApiError(code ?? grpcCode ?? 2, message ?? error);
-  // The node returns the second error to anonymous callers if authentication has just been enabled. Ignore late
-  // responses to requests from before the user signed in again.
-  const endsLogin = ['etcdserver: user name is empty', 'etcdserver: revision of auth store is old'];
-  if ((refused.code === unauthenticated || endsLogin.includes(refused.message))
-    && token === sessionStorage.getItem(tokenKey)) {
+  // Ignore late responses to requests from before the user signed out or signed in again.
+  if (endsLogin(refused) && token === sessionStorage.getItem(tokenKey)) {
     const detail = { name: user(), hadDomainLogin: principal() !== null, reason: refused.message };
-    signOut();
+    forgetLogin();
     dispatchEvent(new CustomEvent('signedout', { detail }));
   }
 
   return refused;
+}
+
+function endsLogin({ code, message }) {
+  // The node returns the first error to anonymous callers if authentication has just been enabled.
+  const messages = ['etcdserver: user name is empty', 'etcdserver: revision of auth store is old'];
+  return code === unauthenticated || messages.includes(message);
 }
 
 function relative(path) {

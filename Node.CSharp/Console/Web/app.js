@@ -1,8 +1,8 @@
 // The frame around all pages: selects the page for the URL, shows the state of the cluster, and handles sign-in.
 
 import {
-  ApiError, loadSettings, mayWrite, permissionDenied, principal, settings, signIn, signInWithDomain, signOut, unauthenticated,
-  unavailable, user,
+  ApiError, forgetLogin, loadSettings, mayWrite, permissionDenied, principal, settings, signIn,
+  signInWithDomain, signOut, unauthenticated, unavailable, user,
 } from './api.js';
 import { cluster, isSlow, otherConsoles, ownName, watchCluster } from './cluster.js';
 import { fill, hasUnsaved, make, mayDiscard, openDialog } from './dom.js';
@@ -43,8 +43,12 @@ let retry = null;
 /** Whether authentication was enabled when the page was opened. */
 let hadUsers = null;
 
-/** Why the last login has ended; null if the user has signed out. */
+/** Why the last login has ended; null if there was none. */
 let endReason = null;
+const endNotice = make('p', { role: 'status' });
+
+/** The node's refusal of a token with which the user has signed out. */
+const signedOut = 'auth: the user has signed out';
 
 /** Parses the URL: #/keys?prefix=a → ['keys', URLSearchParams]. */
 function address() {
@@ -198,11 +202,39 @@ function redraw(element, key, draw) {
   }
 }
 
-function leave() {
-  if (mayDiscard(document)) {
-    [lastUser, endReason] = [null, null];
-    signOut();
-    route();
+async function leave() {
+  if (!mayDiscard(document)) {
+    return;
+  }
+
+  const ending = signOut();
+  lastUser = null;
+  reportEnd('Signing out …', '');
+  route();
+  try {
+    await ending;
+    reportEnd('You have signed out.', '');
+  } catch (error) {
+    reportEnd(`This tab has signed out, but the cluster has not confirmed it (${error.message}). `
+      + 'A copy of the tab may work until its login expires or your password changes.');
+  }
+}
+
+function reportEnd(reason, grade = 'warn') {
+  endReason = reason;
+  endNotice.className = `notice ${grade}`;
+  fill(endNotice, reason);
+}
+
+/**
+ * Each member's console has its own login, and the browser keeps it when the user leaves for another address.
+ * Back must not restore that login, because the user may have signed out on another member since.
+ */
+function forgetLeftLogin() {
+  if (user() !== null) {
+    lastUser = user();
+    forgetLogin();
+    reportEnd('Your session has ended, because you left the console.');
   }
 }
 
@@ -265,7 +297,7 @@ function showSignIn() {
   fill(content, make('div', { class: 'sign-in card' },
     make('h1', null, 'Sign in'),
     make('p', { class: 'muted' }, 'Authentication is enabled on this cluster. Your permissions determine what you can see and change.'),
-    endReason && make('p', { class: 'notice warn', role: 'status' }, endReason),
+    endReason && endNotice,
     signInForm(lastUser, route)));
   content.querySelector(lastUser ? '#user-password' : '#user-name').focus();
 }
@@ -286,6 +318,10 @@ function signInOverForm() {
 }
 
 function explainEnd(message) {
+  if (message === signedOut) {
+    return 'Your session has ended, because you have signed out in another tab.';
+  }
+
   return message.includes('revision of auth store is old')
     ? 'Your session has ended, because users or roles have changed.'
     : 'Your session has ended: it has expired, the member has restarted, or your account has changed.';
@@ -334,6 +370,12 @@ addEventListener('hashchange', event => {
   content.focus({ preventScroll: true });
   scrollTo(0, 0);
 });
+addEventListener('pageshow', ({ persisted }) => {
+  if (persisted && user() !== null) {
+    forgetLeftLogin();
+    route();
+  }
+});
 addEventListener('beforeunload', event => hasUnsaved() && event.preventDefault());
 document.querySelector('.skip').addEventListener('click', event => {
   // Do not follow the link, because the URL's fragment selects the page.
@@ -342,8 +384,12 @@ document.querySelector('.skip').addEventListener('click', event => {
 });
 addEventListener('signedout', async ({ detail }) => {
   lastUser = detail.name ?? lastUser;
-  endReason = detail.name === null ? endReason : explainEnd(detail.reason);
-  const isRenewed = detail.hadDomainLogin && await renewDomainLogin(detail.name);
+  if (detail.name !== null) {
+    reportEnd(explainEnd(detail.reason));
+  }
+
+  const mayRenew = detail.hadDomainLogin && detail.reason !== signedOut;
+  const isRenewed = mayRenew && await renewDomainLogin(detail.name);
   await loadSettings().catch(() => {});
   if (!hasUnsaved()) {
     route();
@@ -356,7 +402,7 @@ addEventListener('signedout', async ({ detail }) => {
 addEventListener('cluster', () => {
   // Someone else has disabled authentication. Enabling it ends the session by itself.
   if (hadUsers && !settings.hasUsers && !hasUnsaved()) {
-    signOut();
+    forgetLogin();
     route();
   }
 
@@ -381,6 +427,11 @@ addShortcuts({
     location.hash = `#/${name}`;
   }]])),
 });
+// A tab that the browser has unloaded to save memory also returns through the history.
+if (performance.getEntriesByType('navigation')[0]?.type === 'back_forward' && !document.wasDiscarded) {
+  forgetLeftLogin();
+}
+
 applyScheme();
 start();
 watchCluster();

@@ -33,7 +33,7 @@ export function setText(element, text) {
 }
 
 /**
- * Creates a table that scrolls on narrow screens: table('Members', ['name', 'role'], [[name, role], …]). A cell is
+ * Creates a table that adapts to narrow screens: table('Members', ['name', 'role'], [[name, role], …]). A cell is
  * text, an element, or an array of them. The heading "Actions" is only for screen readers.
  */
 export function table(caption, headings, rows) {

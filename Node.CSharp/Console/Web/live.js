@@ -47,6 +47,18 @@ export async function follow(intervals, read, signal, onlost = null) {
   }
 }
 
+/**
+ * Calls read() after each delay, for a view of something that cannot be watched, such as a lease's time left.
+ * Passes errors to onfail() and continues. Returns when the signal fires.
+ */
+export async function poll(read, milliseconds, signal, onfail) {
+  await rest(milliseconds, signal);
+  while (!signal.aborted) {
+    await read().catch(error => signal.aborted || onfail(error));
+    await rest(milliseconds, signal);
+  }
+}
+
 /** Waits until a range has changed since a revision. Returns the revision of that change; 0 if unknown. */
 async function changed(intervals, revision, signal) {
   const found = new AbortController();
@@ -69,17 +81,19 @@ async function changed(intervals, revision, signal) {
 
 /** Waits for a delay, and until the page is visible: pages in the background send no requests. */
 export async function rest(milliseconds, signal) {
-  await new Promise(resolve => {
-    const timer = setTimeout(resolve, milliseconds);
-    signal.addEventListener('abort', () => {
-      clearTimeout(timer);
-      resolve();
-    }, { once: true });
-  });
+  await until(resolve => setTimeout(resolve, milliseconds), signal);
   while (document.hidden && !signal.aborted) {
-    await new Promise(resolve => {
-      document.addEventListener('visibilitychange', resolve, { once: true });
-      signal.addEventListener('abort', resolve, { once: true });
-    });
+    await until(resolve => document.addEventListener('visibilitychange', resolve, { once: true }), signal);
+  }
+}
+
+/** Removes its listener from the signal, on which a page that stays open would otherwise collect them. */
+async function until(start, signal) {
+  if (!signal.aborted) {
+    const { promise, resolve } = Promise.withResolvers();
+    signal.addEventListener('abort', resolve);
+    start(resolve);
+    await promise;
+    signal.removeEventListener('abort', resolve);
   }
 }

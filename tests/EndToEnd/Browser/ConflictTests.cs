@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Harness;
 using Microsoft.Playwright;
 using Xunit;
@@ -63,7 +64,8 @@ public sealed class ConflictTests(Store store) : IClassFixture<Store>
             store.Page($"keys?{selection}"),
             async page =>
             {
-                await page.RouteAsync("**/console/api/apply", LoseResponseAsync, new() { Times = 1 });
+                var write = new Regex("/(console/api/apply|v3/kv/txn)$");
+                await page.RouteAsync(write, LoseResponseAsync, new() { Times = 1 });
                 await (button == "Save"
                     ? page.GetByRole(AriaRole.Button, new() { Name = "Edit" }).ClickAsync()
                     : page.Locator(".details").ChooseAsync(button));

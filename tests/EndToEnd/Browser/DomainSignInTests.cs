@@ -46,6 +46,12 @@ public sealed class DomainSignInTests : IAsyncLifetime, IDisposable
                 var dialog = Expect(page.GetByRole(AriaRole.Dialog));
                 await dialog.ToContainTextAsync(" -UseDefaultCredentials -User 'ops'; New-KvLease");
                 await dialog.ToContainTextAsync(" --identity=kerberos --user=ops lease grant");
+                await page.DialogButton("Cancel").ClickAsync();
+
+                // A copy of the tab must not renew the ended login with the browser's ticket.
+                var stored = await SignOutTests.SignOutAsync(page);
+                await SignOutTests.RestoreAsync(page, stored);
+                await Expect(page.Locator(".sign-in")).ToContainTextAsync("signed out in another tab");
             },
             expected: "status of 401");
 

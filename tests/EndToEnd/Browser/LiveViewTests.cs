@@ -51,6 +51,21 @@ public sealed class LiveViewTests(Store store) : IClassFixture<Store>
         });
 
     [Fact]
+    public async Task Leaving_the_page_while_the_tree_reloads_causes_no_error()
+    {
+        await store.PutAsync("left/key", "1");
+        await Chromium.VisitAsync(store.Page("keys?key=left/key"), async page =>
+        {
+            await Expect(page.GetByRole(AriaRole.Treeitem, new() { Name = "key" })).ToBeVisibleAsync();
+            await page.RouteAsync("**/console/api/folder", _ => Task.CompletedTask);
+            await page.RunAndWaitForRequestAsync(
+                () => page.Locator(".details h2 a").ClickAsync(), "**/console/api/folder");
+            await page.GetByRole(AriaRole.Link, new() { Name = "Watch", Exact = true }).ClickAsync();
+            await Expect(page.GetByText("Waiting for changes.")).ToBeVisibleAsync();
+        });
+    }
+
+    [Fact]
     public async Task A_folder_that_is_opened_again_shows_its_present_keys()
     {
         await store.PutAsync("tree/closed/old", "1");

@@ -47,6 +47,7 @@ public sealed class OutageTests
                 await page.GetByRole(AriaRole.Link, new() { Name = "Members" }).ClickAsync();
 
                 await page.GetByRole(AriaRole.Button, new() { Name = "Sign out" }).ClickAsync();
+                await Expect(page.Locator(".sign-in")).ToContainTextAsync("the cluster has not confirmed it");
                 await page.ReloadAsync();
                 await Expect(page.Locator("header")).ToContainTextAsync("No quorum");
                 await Expect(page.Locator(".silence")).ToContainTextAsync("cannot reach a majority of the voting members");
@@ -63,7 +64,7 @@ public sealed class OutageTests
                 await page.DialogButton("Remove").ClickAsync();
                 await Expect(page.Locator("header")).ToContainTextAsync("All 2 members are connected");
             },
-            expected: ["status of 400", "status of 503"]);
+            expected: ["status of 400", "status of 503", "status of 504"]);
     }
 
     private static ILocator RowOf(IPage page, Node node) => page.GetByRole(AriaRole.Row).Filter(new() { HasText = node.PeerUrl });

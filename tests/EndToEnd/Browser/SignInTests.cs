@@ -80,5 +80,5 @@ public sealed class SignInTests : IAsyncLifetime
             await Assertions.Expect(page.GetByLabel("User")).ToBeFocusedAsync();
             Assert.Equal(0, await page.EvaluateAsync<int>("sessionStorage.length"));
         },
-        expected: "status of 400");
+        expected: ["status of 400", "status of 401"]);
 }

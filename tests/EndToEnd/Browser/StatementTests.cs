@@ -152,7 +152,7 @@ public sealed class StatementTests(Store store) : IClassFixture<Store>
     }
 
     /// <summary>Returns a client that has logged in as root.</summary>
-    private static async Task<JsonClient> EnableAuthenticationAsync(TestCluster cluster)
+    internal static async Task<JsonClient> EnableAuthenticationAsync(TestCluster cluster)
     {
         const string Root = """{"name":"root","password":"secret"}""";
         var api = new JsonClient(cluster.Nodes[0].ClientUrl);

@@ -77,6 +77,13 @@ public sealed class Team : IAsyncLifetime
             },
             expected: expected);
 
+    internal JsonClient Connect(int member, string? token)
+    {
+        var api = new JsonClient(Cluster.Nodes[member].ClientUrl, _authority);
+        api.UseToken(token);
+        return api;
+    }
+
     /// <summary>Calls the API of the first member as root, which must succeed.</summary>
     internal async Task<JsonObject> CallAsync(string path, object request)
     {

@@ -153,7 +153,8 @@ public sealed class TeamTests(Team team) : IClassFixture<Team>
                 await Team.SignInAsync(page, "anna");
                 await Expect(page.Column("Key"))
                     .ToHaveTextAsync(["app/6", "web/5", .. Enumerable.Reverse(keys)]);
-            });
+            },
+            "status of 401");
 
     [Fact]
     public Task A_login_that_the_cluster_no_longer_accepts_leads_to_the_sign_in_page_with_the_reason() =>
@@ -169,6 +170,24 @@ public sealed class TeamTests(Team team) : IClassFixture<Team>
             },
             "status of 400",
             "status of 401");
+
+    [Theory]
+    [InlineData(768)]
+    [InlineData(1_024)]
+    [InlineData(1_440)]
+    public Task No_link_or_column_needs_scrolling_sideways(int width) =>
+        team.VisitAsync("root", 0, "tasks", async page =>
+        {
+            const string CountClipped = "all => all.filter(one => one.scrollWidth > one.clientWidth).length";
+            await page.SetViewportSizeAsync(width, 900);
+            foreach (var (name, table) in new[] { ("Members", "Members"), ("Users", "Roles") })
+            {
+                await page.GetByRole(AriaRole.Link, new() { Name = name }).ClickAsync();
+                await Expect(page.GetByRole(AriaRole.Region, new() { Name = table }).Locator(".more").First)
+                    .ToBeVisibleAsync();
+                Assert.Equal(0, await page.Locator("nav, .scroll").EvaluateAllAsync<int>(CountClipped));
+            }
+        });
 
     private static async Task EditAsync(IPage page, string text)
     {

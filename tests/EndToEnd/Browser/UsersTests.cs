@@ -1,3 +1,4 @@
+using Harness;
 using Microsoft.Playwright;
 using Xunit;
 using static Microsoft.Playwright.Assertions;
@@ -22,6 +23,23 @@ public sealed class UsersTests(Store store) : IClassFixture<Store>
                 await page.DialogButton("Allow").ClickAsync();
                 await Expect(row).ToContainTextAsync($"ops{result} all keys");
             }
+        });
+    }
+
+    [Fact]
+    public async Task Granting_a_role_offers_the_roles_that_are_newer_than_the_page()
+    {
+        using var cluster = await TestCluster.StartAsync(1, "--bcrypt-cost=4");
+        using var api = await StatementTests.EnableAuthenticationAsync(cluster);
+        await Chromium.VisitAsync($"{cluster.Nodes[0].ClientUrl}/console/#/users", async page =>
+        {
+            await Team.SignInAsync(page, "root");
+            await page.GetByRole(AriaRole.Button, new() { Name = "Change the user root" }).WaitForAsync();
+            // Without responses to its checks, the page keeps its list.
+            await page.RouteAsync("**/v3/auth/status", _ => Task.CompletedTask);
+            await api.PostAsync("/v3/auth/role/add", """{"name":"new"}""");
+            await page.Locator("tbody").ChooseAsync("Grant a role");
+            await Expect(page.Locator("#role option")).ToHaveTextAsync(["new"]);
         });
     }
 

@@ -158,13 +158,18 @@ export async function show(element, parameters, signal) {
   /** Selects a key or folder that may not be visible in the tree. */
   async function open(name, isFolder) {
     pick(name, isFolder);
-    if (!await opened) {
-      // These are the first keys.
-      browse();
-      look();
-    } else if (search === '' && since === null) {
-      await tree.refresh();
-      await tree.reveal(name);
+    try {
+      if (!await opened) {
+        // These are the first keys.
+        browse();
+        look();
+      } else if (search === '' && since === null) {
+        await tree.refresh();
+        await tree.reveal(name);
+      }
+    } catch (error) {
+      // The user has left this view, or the node is down. The tree's own updates report and outlast that.
+      console.debug(error);
     }
   }
 

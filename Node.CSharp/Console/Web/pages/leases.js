@@ -5,7 +5,7 @@ import { fromText, interval, labelled, toParameter } from '../bytes.js';
 import { ConflictError, proposeChange } from '../change.js';
 import { hex, kvctl } from '../commands.js';
 import { copyButton, emptyState, fill, make, menu, setText, showSeconds, table, tableRow } from '../dom.js';
-import { rest } from '../live.js';
+import { poll } from '../live.js';
 
 export const title = 'Leases';
 
@@ -48,12 +48,7 @@ export async function show(element, parameters, signal) {
     list, empty, more);
 
   await read();
-  while (!signal.aborted) {
-    await rest(refreshMs, signal);
-    if (!signal.aborted) {
-      await read().catch(fail);
-    }
-  }
+  await poll(read, refreshMs, signal, fail);
 
   function fail(error) {
     if (!signal.aborted) {

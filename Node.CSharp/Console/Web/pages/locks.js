@@ -7,7 +7,7 @@ import { ConflictError, explain, proposeChange } from '../change.js';
 import { byName } from '../cluster.js';
 import { hex, releaseLines } from '../commands.js';
 import { emptyState, fill, make, notify, setText, showSeconds, table, updateTable } from '../dom.js';
-import { rest } from '../live.js';
+import { poll } from '../live.js';
 import { waitForRights } from '../rights.js';
 
 export const title = 'Locks';
@@ -50,12 +50,7 @@ export async function show(element, parameters, signal) {
     rights = loaded;
     draw();
   }, error => signal.aborted || notify(explain(error), true));
-  while (!signal.aborted) {
-    await rest(refreshMs, signal);
-    if (!signal.aborted) {
-      await read().catch(fail);
-    }
-  }
+  await poll(read, refreshMs, signal, fail);
 
   function fail(error) {
     if (!signal.aborted) {

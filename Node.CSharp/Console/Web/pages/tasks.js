@@ -4,7 +4,7 @@ import { call } from '../api.js';
 import { fromText, interval } from '../bytes.js';
 import { explain } from '../change.js';
 import { emptyState, fill, make, openDialog, showSeconds, table, updateTable } from '../dom.js';
-import { rest } from '../live.js';
+import { poll } from '../live.js';
 
 export const title = 'Tasks';
 
@@ -43,12 +43,7 @@ export async function show(element, parameters, signal) {
     emptyState('There are no scheduled tasks. A task appears at the first call of Invoke-KvTask or kvctl task run.'));
   fill(element, make('div', { class: 'find' }, make('label', { for: 'prefix' }, 'Names that begin with'), search), said, found, empty);
   await read();
-  while (!signal.aborted) {
-    await rest(refreshMs, signal);
-    if (!signal.aborted) {
-      await read().catch(fail);
-    }
-  }
+  await poll(read, refreshMs, signal, fail);
 
   function fail(error) {
     if (!signal.aborted) {

@@ -6,7 +6,7 @@ import { Pending, proposeChange } from '../change.js';
 import { byName } from '../cluster.js';
 import { kvctl, powershellPrefix, powershellText, withArguments } from '../commands.js';
 import { emptyState, fill, make, menu, notify, showCount, table } from '../dom.js';
-import { rest } from '../live.js';
+import { poll } from '../live.js';
 
 export const title = 'Users';
 
@@ -41,10 +41,12 @@ export async function show(element, parameters, signal) {
   const tables = make('div');
   fill(element, finding, tables);
   await read();
-  while (!signal.aborted) {
-    await rest(refreshMs, signal);
-    const status = signal.aborted ? null : await call('/v3/auth/status', {}, signal).catch(() => null);
-    if (status && status.authRevision !== revision) {
+  // The frame of the page already reports an outage.
+  await poll(readIfChanged, refreshMs, signal, error => console.debug(error));
+
+  async function readIfChanged() {
+    const { authRevision } = await call('/v3/auth/status', {}, signal);
+    if (authRevision !== revision) {
       await readAgain();
     }
   }
@@ -62,8 +64,6 @@ export async function show(element, parameters, signal) {
       await Promise.all(['user', 'role'].map(kind => call(`/v3/auth/${kind}/list`, {}, signal)));
     const matches = [allUsers, allRoles].map(matching);
     const [users, roles] = matches.map(names => names.slice(0, shownMax));
-    // The role root can be granted without being in the list.
-    const grantable = [...allRoles.filter(role => role !== 'root').sort(byName.compare), 'root'];
     const held = await Promise.all(users.map(name => call('/v3/auth/user/get', { name }, signal)));
     const granted = await Promise.all(roles.map(role => call('/v3/auth/role/get', { role }, signal)));
     if (number !== reads) {
@@ -89,8 +89,7 @@ export async function show(element, parameters, signal) {
         (held[at].roles ?? []).map(role => make('span', { class: 'badge' }, labelled(fromText(role)),
           mayWrite() && make('button', { class: 'plain', 'aria-label': `Revoke the role ${role} from ${name}`, onclick: () => act(revokeRole(name, role)) }, '×'))),
         ...mayWrite() ? [menu(`Change the user ${name}`, [
-          ['Grant a role …', () =>
-            act(grantRole(name, grantable.filter(role => !held[at].roles?.includes(role))))],
+          ['Grant a role …', () => act(grantRole(name))],
           ['New password …', () => act(changePassword(name))],
           ['Delete …', () => act(remove('user', name))],
         ])] : [],
@@ -175,7 +174,13 @@ export async function show(element, parameters, signal) {
     }, signal);
   }
 
-  function grantRole(user, roles) {
+  async function grantRole(user) {
+    // The page may be seconds old, and the dialog's list does not change while it is open.
+    const { roles: all = [] } = await call('/v3/auth/role/list', {}, signal);
+    const { roles: held = [] } = await call('/v3/auth/user/get', { name: user }, signal);
+    // The role root can be granted without being in the list.
+    const grantable = [...all.filter(name => name !== 'root').sort(byName.compare), 'root'];
+    const roles = grantable.filter(name => !held.includes(name));
     const role = make('select', { id: 'role' }, roles.map(name => make('option', null, name)));
     return proposeChange('Grant a role', {
       fields: [make('label', { for: 'role' }, 'Role'), role],
