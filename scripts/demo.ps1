@@ -31,11 +31,11 @@ try {
     $secret = [securestring]::new()
     'correct horse'.ToCharArray() | ForEach-Object { $secret.AppendChar($_) }
     New-KvUser root $secret | Out-Null
-    Grant-KvRole root root
+    Grant-KvRole -Role root -UserName root
     New-KvUser anna $secret | Out-Null
     New-KvRole app | Out-Null
-    Grant-KvPermission app app/ ReadWrite -Prefix
-    Grant-KvRole app anna
+    Grant-KvPermission -Role app -Key app/ -Access ReadWrite -Prefix
+    Grant-KvRole -Role app -UserName anna
     Enable-KvAuthentication -Confirm:$false
     $root = $nodes | Connect-KvCluster -Credential ([pscredential]::new('root', $secret)) -NoDefault
     $nodes | Connect-KvCluster -Credential ([pscredential]::new('anna', $secret)) | Out-Null
