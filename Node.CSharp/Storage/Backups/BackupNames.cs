@@ -4,7 +4,7 @@ using System.Globalization;
 
 namespace Kv.Node.Storage.Backups;
 
-/// <summary>Folders and fixed names of a backup. docs/backups.md describes the layout.</summary>
+/// <summary>Folders and fixed names of a backup. docs/internals/backups.md describes the layout.</summary>
 internal static class BackupNames
 {
     /// <summary>Names the cluster that owns the backup.</summary>

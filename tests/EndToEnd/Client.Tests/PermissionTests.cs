@@ -3,7 +3,7 @@ using Kv.Client.Tests.Faults;
 
 namespace Kv.Client.Tests;
 
-/// <summary>The permissions that docs/dotnet.md lists for locks, and the message of a denial.</summary>
+/// <summary>The permissions that docs/security.md lists for locks, and the message of a denial.</summary>
 [Trait("Tier", "extended")]
 public sealed class PermissionTests(PermissionTests.Users users) : IClassFixture<PermissionTests.Users>
 {

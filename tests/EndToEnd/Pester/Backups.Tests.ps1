@@ -5,7 +5,7 @@ BeforeAll { . "$PSScriptRoot/common.ps1" }
 Describe 'A continuous backup' -Tag Extended {
     BeforeAll {
         $page = Get-Content "$PSScriptRoot/../../../docs/backups.md" -Raw
-        $create, $restore, $undo, $list = [regex]::Matches($page, '(?s)```powershell\r?\n(.*?)```') | ForEach-Object {
+        $undo, $list, $create, $restore = [regex]::Matches($page, '(?s)```powershell\r?\n(.*?)```') | ForEach-Object {
             $_.Groups[1].Value.Replace('/mnt/backup/kv', "$TestDrive/backup") -replace "'[-0-9 ]*13:05'", '$time'
         }
         $ConfirmPreference = 'None'

@@ -8,7 +8,7 @@ let private usage =
     "usage: simulate.sh --exhaustive [--long] [--round N]... [--scenario NAME]... [--in-flight N] [--seconds N] [--memory MIB]\n"
     + "  --long           also run the large scenarios, and ten rounds of generated ones\n"
     + "  --round N        run only this round of generated scenarios\n"
-    + "  --scenario NAME  run only this scenario; docs/internals/checker.md lists them\n"
+    + "  --scenario NAME  run only this scenario; Scenarios.fs defines them\n"
     + "  --in-flight N    maximum messages in flight, 1 to 8 (default: that of the scenario)\n"
     + "  --seconds N      time limit per scenario (default: none)\n"
     + "  --memory MIB     memory limit (default: half of the machine's)"

@@ -1,4 +1,4 @@
-// The deep scenarios. docs/internals/checker.md lists them with their bounds.
+// The deep scenarios. docs/testing.md describes the bounds that all of them share.
 [<RequireQualifiedAccess>]
 module Kv.Core.Exhaustive.Scenarios
 

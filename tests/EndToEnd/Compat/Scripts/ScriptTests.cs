@@ -155,9 +155,9 @@ public sealed class ScriptTests
         eval "$(documented docs/discovery.md /new)" | grep _etcd/registry
         eval "$(documented docs/discovery.md new-cluster-config.sh)"
         grep _etcd/registry config/core-03.user-data
-        eval "$(documented docs/etcd-snapshots.md 'snapshot status')"
+        eval "$(documented docs/backups.md 'snapshot status')"
         cp backup.db store.db
-        eval "$(documented docs/etcd-snapshots.md 'restore store.db')"
+        eval "$(documented docs/from-etcd.md 'restore store.db')"
         ln -s /bin/true deploy.sh
         eval "$(documented docs/kvctl.md 'kvctl lock')"
         kvctl() { printf 'secret\nsecret\n' | command kvctl "$@"; }

@@ -1,4 +1,4 @@
-// Tests that a member does not take an old response for a new one. docs/internals/late-responses.md lists the
+// Tests that a member does not take an old response for a new one. docs/internals/safety.md lists the main
 // checks.
 module Kv.Core.Tests.Raft.LateResponseTests
 
