@@ -145,11 +145,11 @@ internal sealed record ClientSettings
     {
         var exposed = endpoints.FirstOrDefault(
             endpoint => LoginRules.IsExposed(endpoint.Host, endpoint.IsTls) && PlainLogins switch
-        {
-            PlainLogins.Always => false,
-            PlainLogins.ToUrls => !Endpoint.SaysHttp(endpoint.Text),
-            _ => true,
-        });
+            {
+                PlainLogins.Always => false,
+                PlainLogins.ToUrls => !Endpoint.SaysHttp(endpoint.Text),
+                _ => true,
+            });
         if (exposed is not null)
         {
             throw new FormatException(

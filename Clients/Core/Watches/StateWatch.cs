@@ -79,15 +79,15 @@ internal sealed class StateWatch(ClusterClient client, WatchCreateRequest reques
 
     private bool Reloads(Failure failure, bool isLoading) =>
         _history.ClusterId is not null && failure.Kind switch
-    {
-        FailureKind.Closed => false,
-        _ when reloads == ReloadAfter.AnyFailure => true,
-        FailureKind.Restored => true,
-        FailureKind.Compacted => isLoading || reloads == ReloadAfter.Compaction,
-        // Another restore may follow at once.
-        FailureKind.Unavailable => isLoading,
-        _ => false,
-    };
+        {
+            FailureKind.Closed => false,
+            _ when reloads == ReloadAfter.AnyFailure => true,
+            FailureKind.Restored => true,
+            FailureKind.Compacted => isLoading || reloads == ReloadAfter.Compaction,
+            // Another restore may follow at once.
+            FailureKind.Unavailable => isLoading,
+            _ => false,
+        };
 
     private async Task<StateUpdate> LoadAsync(Call call)
     {

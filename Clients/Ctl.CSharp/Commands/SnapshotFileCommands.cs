@@ -103,4 +103,4 @@ internal static class NodeProgram
 
     private static string Find(string name) => ProgramPath.Find(name) ?? throw new CtlException(
         ExitCode.Error, $"this command needs {name}, which is neither in {AppContext.BaseDirectory} nor in the PATH");
-    }
+}

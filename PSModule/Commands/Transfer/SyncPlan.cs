@@ -32,16 +32,16 @@ internal sealed class SyncPlan
 
     public static SyncPlan Of(ulong clusterId, byte[] prefix, List<KeyValue> stored, KeyChange change) =>
         new()
-    {
-        Format = CurrentFormat,
-        ClusterId = clusterId,
-        Prefix = prefix,
-        Stored = [.. Settled(stored).Select(WithoutValue)],
-        ValuesHash = HashOf(Settled(stored)),
-        Puts = [.. change.Differences.Select(static one => one.After).OfType<KeyValue>()],
-        Deletes =
+        {
+            Format = CurrentFormat,
+            ClusterId = clusterId,
+            Prefix = prefix,
+            Stored = [.. Settled(stored).Select(WithoutValue)],
+            ValuesHash = HashOf(Settled(stored)),
+            Puts = [.. change.Differences.Select(static one => one.After).OfType<KeyValue>()],
+            Deletes =
             [.. change.Differences.Where(static one => one.After is null).Select(static one => one.Key)],
-    };
+        };
 
     /// <exception cref="KvValueException">The file is not a plan.</exception>
     public static SyncPlan Read(string path)
