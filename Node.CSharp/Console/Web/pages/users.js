@@ -193,7 +193,7 @@ export async function show(element, parameters, signal) {
       },
       lines: () => ({
         kvctl: withArguments('user grant-role', [fromText(user), fromText(role.value)]),
-        powershell: `Grant-KvRole ${powershellText(fromText(role.value))} ${powershellText(fromText(user))}`,
+        powershell: `Grant-KvRole -Role ${powershellText(fromText(role.value))} -User ${powershellText(fromText(user))}`,
       }),
       act: () => call('/v3/auth/user/grant', { user, role: role.value }),
       done: 'Role granted.',
@@ -206,7 +206,7 @@ export async function show(element, parameters, signal) {
       what: () => `This revokes the role ${label(fromText(role))} from ${label(fromText(user))}.`,
       lines: () => ({
         kvctl: withArguments('user revoke-role', [fromText(user), fromText(role)]),
-        powershell: `Revoke-KvRole ${powershellText(fromText(role))} ${powershellText(fromText(user))}`,
+        powershell: `Revoke-KvRole -Role ${powershellText(fromText(role))} -User ${powershellText(fromText(user))}`,
       }),
       act: () => call('/v3/auth/user/revoke', { name: user, role }),
       done: 'Role revoked.',
