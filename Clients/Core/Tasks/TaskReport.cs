@@ -70,24 +70,43 @@ internal sealed record TaskReport(string Name, TaskState State, string Detail)
         var open = Occurrences.FirstOpen(record, schedule) ?? due;
         var next = open > due ? open : due;
         var missed = Occurrences.Missed(record, schedule, due);
-        var (state, reason) = Judge(record, missed, next, now - next, grace);
+        var reported = missed.LastOrDefault() ?? RecentlyMissed(record, now - grace);
+        var (state, reason) = Judge(record, reported, next, now - next, grace);
+        var remarks = report.Remarks(task).Prepend(reason).OfType<string>();
         return report with
         {
             State = state,
-            Detail = string.Join(" ", report.Remarks(task).Prepend(reason).OfType<string>()),
+            Detail = string.Join(" ", remarks.Select(Sentence)),
             Runs = [.. record.Runs, .. missed],
             Next = next,
         };
     }
 
+    private static string Sentence(string text) => text.TrimEnd('.') + ".";
+
+    /// <summary>Returns the last missed occurrence if the run after it has started since a time. That run may
+    /// start within seconds, and a monitor must still see the gap.</summary>
+    private static TaskRun? RecentlyMissed(TaskRecord record, DateTime since)
+    {
+        var index = Array.FindLastIndex(record.Runs, run => run.Outcome == TaskOutcome.Missed);
+        if (index < 0 || index + 1 == record.Runs.Length || record.Runs[index + 1].Start < since)
+        {
+            return null;
+        }
+
+        var missed = record.Runs[index];
+        var hasRunSince = record.Runs.Any(run => run.Occurrence == missed.Occurrence && run.Attempt > 0);
+        return hasRunSince ? null : missed;
+    }
+
     /// <summary>A run that hangs must not hide the occurrences that it blocks, and an occurrence that is due
     /// must not hide a failure.</summary>
     private static (TaskState State, string? Reason) Judge(
-        TaskRecord record, TaskRun[] missed, DateTime next, TimeSpan waited, TimeSpan grace)
+        TaskRecord record, TaskRun? missed, DateTime next, TimeSpan waited, TimeSpan grace)
     {
-        if (missed.LastOrDefault() is { } latest)
+        if (missed is not null)
         {
-            return (TaskState.Missed, $"The occurrence {TaskTimes.Show(latest.Occurrence)} did not run.");
+            return (TaskState.Missed, $"The occurrence {TaskTimes.Show(missed.Occurrence)} did not run.");
         }
 
         if (waited > grace)

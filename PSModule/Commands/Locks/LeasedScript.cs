@@ -19,9 +19,9 @@ internal sealed class LeasedScript(KvCommandBase owner, Func<bool> isLost, Func<
 {
     private const string Call = "$_ = $args[1]; & $args[0] $args[1]";
 
-    /// <summary>Outside of a try block, PowerShell continues after errors such as an unknown
-    /// command.</summary>
-    private const string StrictCall = "try { " + Call + " } catch { throw }";
+    /// <summary>By default, PowerShell continues after a cmdlet's error. Outside of a try block, it also
+    /// continues after errors such as an unknown command.</summary>
+    private const string StrictCall = "$ErrorActionPreference = 'Stop'; try { " + Call + " } catch { throw }";
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
@@ -31,7 +31,7 @@ internal sealed class LeasedScript(KvCommandBase owner, Func<bool> isLost, Func<
     /// <summary>Returns false if it must be called again. Null unless the script is running.</summary>
     private Func<bool>? _handleLoss;
 
-    /// <summary>Whether an error that ends a statement also ends a script that stops on a loss.</summary>
+    /// <summary>Whether the first error ends a script that stops on a loss.</summary>
     public bool EndsAtErrors { get; init; }
 
     /// <summary>Call this before taking the lock or lease for a script that must be stoppable.</summary>

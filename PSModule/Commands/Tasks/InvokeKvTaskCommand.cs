@@ -93,7 +93,8 @@ public sealed class InvokeKvTaskCommand : TaskCommandBase
         WriteNotes(call);
         if (error is not null)
         {
-            var message = $"The task '{Name}' has failed. {error}";
+            var message = $"The task '{Name}' has failed. {error} If that code is not a failure, end the "
+                + "script file with 'exit 0'.";
             throw new KvValueException(KvErrorId.TaskFailed, ErrorCategory.OperationStopped, message);
         }
 

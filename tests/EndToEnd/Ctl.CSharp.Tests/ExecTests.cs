@@ -68,6 +68,7 @@ public sealed class ExecTests(TwoStores servers)
     [InlineData("LD_PRELOAD", "x", "which code runs")]
     [InlineData("DOTNET_STARTUP_HOOKS", "x", "which code runs")]
     [InlineData("_JAVA_OPTIONS", "x", "which code runs")]
+    [InlineData("CATALINA_OPTS", "x", "which code runs")]
     [InlineData("PATH=/tmp:", "x", "not the name of a variable")]
     [InlineData("BASH_FUNC_ls%%", "x", "not the name of a variable")]
     [InlineData("db/host", "x", "not the name of a variable")]

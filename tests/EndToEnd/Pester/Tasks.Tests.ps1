@@ -27,6 +27,7 @@ Describe 'Invoke-KvTask' {
         @{ Name = 'throw'; Block = 'throw "no printer"'; Text = 'no printer' }
         @{ Name = 'script'; Block = '& $failing'; Text = 'The exit code was 3.' }
         @{ Name = 'exit'; Block = 'exit 4'; Text = 'The exit code was 4.' }
+        @{ Name = 'cmdlet'; Block = 'Copy-Item ./absent.csv ./copy.csv; "continued"'; Text = '*absent.csv*' }
         @{ Name = 'unknown'; Block = './missing.ps1; "continued"'; Text = '*missing.ps1*' }
     ) {
         Set-Content "$TestDrive/failing.ps1" 'exit 3'

@@ -80,6 +80,31 @@ public sealed class TaskRulesTests
         Assert.Equal(state, $"{Report(now).State}");
     }
 
+    [Theory]
+    [InlineData("Running", "12 01:30", "Missed")]
+    [InlineData("Succeeded", "12 01:59", "Missed")]
+    [InlineData("Succeeded", "12 02:01", "Succeeded")]
+    public void A_missed_occurrence_stays_visible_for_the_grace_period_after_the_next_start(
+        string outcome, string now, string state)
+    {
+        Call("10 01:00");
+        Call("12 01:00", outcome: Enum.Parse<TaskOutcome>(outcome));
+
+        Assert.Equal(state, $"{Report(now).State}");
+    }
+
+    [Fact]
+    public void A_missed_occurrence_that_has_run_on_request_is_no_longer_reported()
+    {
+        Call("10 01:00");
+        Call("12 01:00");
+        _task = _task with { Record = _task.Record! with { Requests = [Time("11 01:00")] } };
+
+        Call("12 01:10");
+
+        Assert.Equal(TaskState.Succeeded, Report("12 01:20").State);
+    }
+
     [Fact]
     public void A_run_that_spans_the_next_occurrence_blocks_it_and_does_not_count_for_it()
     {
