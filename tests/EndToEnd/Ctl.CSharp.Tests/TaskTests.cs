@@ -24,7 +24,7 @@ public sealed class TaskTests(TwoStores servers)
         Assert.Contains("no attempts left", skipped.Output, StringComparison.Ordinal);
         var list = await TaskAsync("list", "bill");
         Assert.Equal(6, list.ExitCode);
-        Assert.Matches(@"^bill, failed, \S+Z, \S+, 2044-02-29T00:00:00Z, exit status 3\n$", list.Output);
+        Assert.Matches(@"^bill, failed, \S+Z, \S+, 2044-02-29T00:00:00Z, exit status 3\.\n$", list.Output);
 
         await TaskAsync("restart", "bill", "--occurrence=2016-02-29T00:00:00Z");
 
