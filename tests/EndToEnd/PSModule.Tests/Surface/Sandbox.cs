@@ -125,7 +125,7 @@ public sealed partial class Sandbox : IAsyncLifetime, IDisposable
         {
             // No cmdlet returns these in the sandbox.
             return type == typeof(KvAlarm)
-                ? new KvAlarm(new() { MemberId = 2, Alarm = "NOSPACE" }, "x")
+                ? new KvAlarm(new(MemberId: 2, Alarm: "NOSPACE"), "x")
                 : new KvService("x", "program", "settings");
         }
 
