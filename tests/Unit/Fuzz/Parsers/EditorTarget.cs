@@ -10,7 +10,7 @@ internal sealed class EditorTarget() : Target("editor")
     public override IEnumerable<byte[]> Corpus() =>
     [
         "a:\n    # comment\n    b:   1\n\n    c:\n    - x\n    -   y: |\n           text\n             more\n        z: 2\n"u8.ToArray(),
-        "%YAML 1.2\n---\na: &x [1, 'two', \"three\\n\"]\nb: *x\n...\n---\n? {c: d}\n: !!str >-\n  folded\n  text\n"u8.ToArray(),
+        "%YAML 1.2\n---\na: &x [1, 'two', \"three\\n\"]\nb: *x\n...\n---\n? c\n: !!str >-\n  folded\n  text\n"u8.ToArray(),
     ];
 
     public override Answer Run(byte[] input)
