@@ -57,7 +57,7 @@ type StoreState internal (data: StoreData) =
 
     /// The state of a new cluster that starts with this data and these members. If `skipped` is above 0, the
     /// new cluster does not use that many revisions, which clients of the old cluster may have seen, and it
-    /// starts without history.
+    /// starts without history. The records stay until the next compaction, so that each key keeps its author.
     member _.InNewCluster(clusterId: uint64, members: Member[], skipped: Revision) : StoreState =
         let fresh = StoreData.Create(clusterId, members)
         let revision = data.Space.Revision + skipped
@@ -74,7 +74,7 @@ type StoreState internal (data: StoreData) =
                 Space = space.Seal()
                 Records =
                     if skipped > 0L then
-                        RevisionRecords.compact revision RevisionRecords.empty
+                        RevisionRecords.endBefore (data.Space.Revision + 1L) data.Records
                     else
                         data.Records
                 Cluster = {

@@ -35,7 +35,7 @@ type internal StoreData = {
             {
                 this with
                     HasChanges = true
-                    Records = blocks.RecordsAt(this.Space.Revision, this.Space.CompactRevision)
+                    Records = blocks.RecordsAt this.Space.Revision
                     ChangeIds = blocks.Ids
             }
 

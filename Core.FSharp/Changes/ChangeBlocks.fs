@@ -158,15 +158,13 @@ type internal ChangeBlockReader() =
     member _.Revision = revision
     member _.Ids = ids
 
-    /// The records for a state with these revisions. A file that etcd has continued has later
-    /// revisions than its blocks.
-    member _.RecordsAt(current: Revision, compacted: Revision) : RevisionRecords =
+    /// The records for a state at this revision. A file that etcd has continued, or that a restore has
+    /// raised, has later revisions than its blocks.
+    member _.RecordsAt(current: Revision) : RevisionRecords =
         if current > revision then
-            records
-            |> RevisionRecords.endBefore (revision + 1L)
-            |> RevisionRecords.compact compacted
+            RevisionRecords.endBefore (revision + 1L) records
         else
-            RevisionRecords.compact compacted records
+            records
 
     /// Reads the items of a block.
     member _.Read(reader: byref<FieldReader>) : unit =

@@ -64,14 +64,17 @@ public abstract partial class BackupTestBase : IDisposable
         return result.Output;
     }
 
-    /// <summary>Starts a new cluster with a restored state.</summary>
-    private protected async Task<Node> RestoreAsync(params string[] source)
+    /// <summary>Starts a new cluster with a restored state and its history.</summary>
+    private protected Task<Node> RestoreAsync(params string[] source) =>
+        RestoreWithAsync([.. source, "--bump-revision=0"]);
+
+    private protected async Task<Node> RestoreWithAsync(string[] arguments)
     {
         var ports = Ports.Free(2);
         var node = new Node("r1", Folder, "http", ports[0], ports[1], $"r1=http://127.0.0.1:{ports[1]}");
         await KvNodeAsync([
-            "snapshot", "restore", .. source, "--name", node.Name, "--data-dir", node.DataDirectory, "--initial-cluster", $"r1={node.PeerUrl}",
-            "--initial-advertise-peer-urls", node.PeerUrl, "--bump-revision=0",
+            "snapshot", "restore", .. arguments, "--name", node.Name, "--data-dir", node.DataDirectory, "--initial-cluster", $"r1={node.PeerUrl}",
+            "--initial-advertise-peer-urls", node.PeerUrl,
         ]);
         await node.Start().WhenReadyAsync();
         return node;

@@ -46,6 +46,24 @@ public sealed class RecordTests : BackupTestBase
         await RequireAsync(restored, expected);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_restore_that_raises_the_revision_keeps_the_record_of_each_key(bool isBackup)
+    {
+        var (backup, file) = (Path.Combine(Folder, "backup"), Path.Combine(Folder, "store.db"));
+        using var cluster = await TestCluster.StartAsync(1, "--backup-to", backup);
+        var expected = await WriteAsync(cluster.Nodes[0]);
+        await WhenUploadedAsync(cluster.Nodes[0]);
+        await EtcdCtl.RunAsync(cluster.Endpoints, Root, "snapshot", "save", file);
+
+        using var restored = await RestoreWithAsync(isBackup ? ["--from", backup] : [file]);
+        using var client = new ChangeClient(restored.ClientUrl);
+        await client.LogInAsync("root", "pw");
+        var kept = Assert.Single(await client.ListAsync(Key));
+        Assert.Equal((expected[0].Revision, "root"), (kept.Revision, kept.User));
+    }
+
     /// <summary>The backup begins after some of the writes, so it has records in its snapshot and its
     /// log.</summary>
     [Fact]
