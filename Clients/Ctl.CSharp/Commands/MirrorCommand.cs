@@ -9,6 +9,9 @@ namespace Kv.Ctl.Commands;
 
 internal sealed class MirrorCommand : CtlCommand
 {
+    /// <summary>Stays below the default limit of a request, which is 1.5 MiB.</summary>
+    private const int TransactionBytes = 1 << 20;
+
     private static readonly TimeSpan ReportInterval = TimeSpan.FromSeconds(30);
 
     private readonly Flag<string> _prefix = Flag.Text("prefix", "Copy only keys that start with this.");
@@ -66,6 +69,27 @@ internal sealed class MirrorCommand : CtlCommand
         });
         using var timer = new PeriodicTimer(ReportInterval);
         await await Task.WhenAny(MirrorAsync(run, source, destination), ReportAsync(run.Output, timer));
+    }
+
+    private static IEnumerable<List<RequestOp>> Split(IEnumerable<RequestOp> operations, long countMax)
+    {
+        var (part, bytes) = (new List<RequestOp>(), 0L);
+        foreach (var operation in operations)
+        {
+            bytes += operation.CalculateSize();
+            if (part.Count > 0 && (part.Count >= countMax || bytes > TransactionBytes))
+            {
+                yield return part;
+                (part, bytes) = ([], operation.CalculateSize());
+            }
+
+            part.Add(operation);
+        }
+
+        if (part.Count > 0)
+        {
+            yield return part;
+        }
     }
 
     private async Task ReportAsync(Out output, PeriodicTimer timer)
@@ -165,10 +189,10 @@ internal sealed class MirrorCommand : CtlCommand
 
     private async Task WriteAsync(Invocation run, Connection destination, IEnumerable<RequestOp> operations)
     {
-        foreach (var part in operations.Chunk((int)Math.Max(1, run.Get(_operations))))
+        foreach (var part in Split(operations, run.Get(_operations)))
         {
             await destination.WriteAsync(Rpc.Txn, new TxnRequest { Success = { part } });
-            Interlocked.Add(ref _copied, part.Length);
+            Interlocked.Add(ref _copied, part.Count);
         }
     }
 

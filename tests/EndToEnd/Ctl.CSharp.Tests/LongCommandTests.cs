@@ -113,6 +113,23 @@ public sealed class LongCommandTests(TwoStores servers)
             async () => await mirror.RunAsync("get", "copy/", "--prefix") == expected, $"the mirror has {expected}");
     }
 
+    [Fact]
+    [Trait("Needs", "linux")]
+    public async Task A_mirror_copies_more_bytes_than_fit_one_request()
+    {
+        var value = new string('x', 100_000);
+        for (var i = 0; i < 24; i++)
+        {
+            await _ctl.RunAsync("put", $"bulky/{i}", value);
+        }
+
+        using var copy = _ctl.Open("make-mirror", "--prefix=bulky/", servers.OtherUrl);
+        var mirror = new Cli(servers.OtherUrl);
+        await Eventually.Holds(
+            async () => await mirror.RunAsync("get", "bulky/", "--prefix", "--count-only") == "24\n",
+            "the mirror has all keys");
+    }
+
     /// <summary>The check takes a minute. Ctrl+C ends it early, and it still cleans up and reports.</summary>
     [Fact]
     [Trait("Needs", "linux")]
