@@ -11,9 +11,9 @@ public sealed class KvChangeSet : KvClusterItem
 
     private readonly ChangeRecord _record;
 
-    internal KvChangeSet(ChangeRecord record, RangeRequest listed)
+    internal KvChangeSet(ChangeRecord record)
     {
-        (_record, Listed) = (record, listed);
+        _record = record;
         Changes =
             Array.ConvertAll(record.Events, one => new KvChange(one, ValueForm.Text) { Record = record });
         Keys = Array.ConvertAll(Changes, static change => change.Key);
@@ -53,8 +53,6 @@ public sealed class KvChangeSet : KvClusterItem
     /// <summary>The first keys, for tables.</summary>
     public string Summary => Printable.Line(string.Join(", ", Keys.Take(KeysShown)))
         + (Keys.Length > KeysShown ? $" and {Keys.Length - KeysShown} more" : string.Empty);
-
-    internal RangeRequest Listed { get; }
 
     private protected override IEnumerable<KvClusterItem?> Parts => Changes;
 

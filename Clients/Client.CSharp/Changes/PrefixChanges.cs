@@ -27,7 +27,10 @@ internal sealed class PrefixChanges(ClusterClient client, KvChangeOptions? optio
     public Task<IReadOnlyList<KvChange>> TransferAsync(string source, string destination, bool isMove)
     {
         Renaming[] renamings = [new(Folder(source), Folder(destination), IsPrefix: true)];
-        var transfer = new KeyTransfer(client, isMove, mayReplace: options is { Overwrite: true });
+        var transfer = new KeyTransfer(client, isMove, mayReplace: options is { Overwrite: true })
+        {
+            MaySplit = options is { IsNonAtomic: true },
+        };
         return WriteAsync(() => transfer.PlanAsync(renamings, _call));
     }
 
@@ -68,11 +71,8 @@ internal sealed class PrefixChanges(ClusterClient client, KvChangeOptions? optio
         });
     }
 
-    public Task<IReadOnlyList<KvChange>> UndoAsync(KvChangeSet change)
-    {
-        var listed = KeyBytes.PrefixRange(Ranges.Encode(change.Prefix));
-        return WriteAsync(() => KeyRestore.PlanUndoAsync(client, change.Record.Revision, listed, _call));
-    }
+    public Task<IReadOnlyList<KvChange>> UndoAsync(KvChangeSet change) =>
+        WriteAsync(() => KeyRestore.PlanUndoAsync(client, change.Record.Revision, _call));
 
     /// <summary>The prefix "app" would also change the keys of "app-billing/".</summary>
     private static byte[] Folder(

@@ -12,6 +12,9 @@ internal sealed class KeyTransfer(ClusterClient client, bool isMove, bool mayRep
     /// <summary>The claims that the last plan has left out.</summary>
     public List<byte[]> Claims { get; private set; } = [];
 
+    /// <summary>Whether the change may take several revisions, and so may be repeated halfway.</summary>
+    public bool MaySplit { get; init; }
+
     /// <summary>Reads the sources and the destinations at one revision.</summary>
     public async Task<KeyChange> PlanAsync(IReadOnlyList<Renaming> renamings, Call call)
     {
@@ -25,6 +28,14 @@ internal sealed class KeyTransfer(ClusterClient client, bool isMove, bool mayRep
             if (isPrefix)
             {
                 var rows = await reader.ReadAsync(KeyBytes.PrefixRange(from)).ConfigureAwait(false);
+                if (MaySplit && to.Length > from.Length && rows.Find(row => Begins(row.Key, to)) is { } inner)
+                {
+                    var message = "The destination is inside the source, and already has the key "
+                        + $"'{KvText.Decode(inner.Key)}'. An interrupted command may have written it, so "
+                        + "name the remaining keys one by one.";
+                    throw ChangeWriter.Conflict(client, message, inner);
+                }
+
                 // The new name of one key may be the name of another, which must be written first if the
                 // change is split.
                 var ordered = rows.OrderBy(row => to.Length > from.Length ? -row.Key.Length : row.Key.Length);
@@ -45,6 +56,8 @@ internal sealed class KeyTransfer(ClusterClient client, bool isMove, bool mayRep
         pairs.RemoveAll(pair => LockQueue.IsClaim(pair.Source) || pair.Source.Key.SequenceEqual(pair.To));
         return Plan(pairs, await reader.ReadKeysAsync(pairs.Select(pair => pair.To)).ConfigureAwait(false));
     }
+
+    private static bool Begins(byte[] key, byte[] prefix) => key.Take(prefix.Length).SequenceEqual(prefix);
 
     private KeyChange Plan(List<(KeyValue Source, byte[] To)> pairs, List<KeyValue> stored)
     {

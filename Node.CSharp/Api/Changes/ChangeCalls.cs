@@ -57,10 +57,36 @@ internal sealed class ChangeCalls(
         return await loader.RespondAsync(Read(list, caller), plan, token);
     }
 
+    /// <summary>Whether the caller may read each key that one revision has changed. An undo needs that whole
+    /// revision. The result does not depend on the request's range or page, which would reveal the names of
+    /// other keys.</summary>
+    private static bool MayReadAll(StoreState state, ListRequest list, Caller caller)
+    {
+        var whole = ListMessages.OfRevision(list.MaxRevision);
+        while (true)
+        {
+            var page = state.ListChanges(whole);
+            var isReadable = page.Changes.Count > 0 && page.Changes.All(
+                change => state.Auth.CheckRead(caller, change.Row.Key, default) == StoreError.None);
+            if (!isReadable || page.Next is null)
+            {
+                return isReadable;
+            }
+
+            whole.FromKey = page.Next.Key;
+        }
+    }
+
     private ChangePage Read(ListRequest list, Caller caller)
     {
         var state = store.State;
-        StoreErrors.ThrowIfAny(state.Auth.CheckRead(caller, list.Key, list.RangeEnd));
+        var refusal = state.Auth.CheckRead(caller, list.Key, list.RangeEnd);
+        var isOneRevision = list.MinRevision == list.MaxRevision;
+        if (refusal != StoreError.PermissionDenied || !isOneRevision || !MayReadAll(state, list, caller))
+        {
+            StoreErrors.ThrowIfAny(refusal);
+        }
+
         // The client could otherwise mistake the start of a revision for all of it.
         if (!list.FromKey.IsEmpty && !list.RangeEnd.IsEmpty && list.MaxRevision < state.CompactRevision)
         {

@@ -49,6 +49,15 @@ internal static class ListMessages
         return list;
     }
 
+    /// <summary>Requests the names of all keys that a revision has changed.</summary>
+    public static ListRequest OfRevision(long revision) => new(new byte[1], new byte[1])
+    {
+        MinRevision = revision,
+        MaxRevision = revision,
+        KeysOnly = true,
+        BytesMax = PageBytes,
+    };
+
     public static ResponseSize Measure(ChangePage page, bool keysOnly)
     {
         var size = default(ResponseSize);

@@ -1,5 +1,6 @@
 using System.Management.Automation;
 using Kv.PowerShell.Client;
+using Kv.PowerShell.Errors;
 using Kv.PowerShell.Model;
 
 namespace Kv.PowerShell.Commands;
@@ -31,11 +32,20 @@ public sealed class GetKvChangeCommand : KvConnectedCommandBase
         var isPrefix = Prefix || Key.EndsWith("/", StringComparison.Ordinal)
             || (isTyped && KeyRange.EndsInStar(Key));
         var range = isPrefix ? KeyRange.UserPrefix(Key, isTyped) : KeyRange.Single(Key);
-        var listed = new RangeRequest { Key = range.Start, RangeEnd = range.End };
         var list = new ChangeList(Used.Client.Core, new() { Key = range.Start, RangeEnd = range.End });
+        var count = 0;
         while (Send((_, call) => list.NextAsync(call)) is { } changes)
         {
-            changes.ForEach(change => WriteObject(new KvChangeSet(change, listed)));
+            changes.ForEach(change => WriteObject(new KvChangeSet(change)));
+            count += changes.Count;
+        }
+
+        // A rollback of "app" instead of "app/" would otherwise do nothing, and report nothing.
+        if (count == 0 && !isPrefix)
+        {
+            throw new KvNotFoundException(
+                KvErrorId.KeyNotFound,
+                $"The key '{Key}' has no history. For the changes of a folder, write '{Key}/'.");
         }
     });
 }

@@ -68,8 +68,7 @@ public sealed class UndoKvChangeCommand : ChangeCommandBase
                     $"The change was made in {undone.Origin}, so it cannot be undone in {Used}.");
             }
 
-            var planned =
-                await KeyRestore.PlanUndoAsync(Used.Client.Core, undone.Revision, undone.Listed, call)
+            var planned = await KeyRestore.PlanUndoAsync(Used.Client.Core, undone.Revision, call)
                 .ConfigureAwait(false);
             await writer.RequireUnchangedAsync(planned, call).ConfigureAwait(false);
             return planned;

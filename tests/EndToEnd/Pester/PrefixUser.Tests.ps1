@@ -37,6 +37,18 @@ Describe 'The user of a prefix' {
         $rows.LeaseId | Should -Be $own.LeaseId, $shared.LeaseId
     }
 
+    It 'undoes a whole revision, or none of it' {
+        Set-KvKey app/moving/a 1
+        Rename-KvKey app/moving/ web/moved/ -Prefix
+        Get-KvChange web/moved/ | Select-Object -First 1 | Undo-KvChange 6> $null
+        Get-KvKey app/moving/a -ValueOnly | Should -Be 1
+
+        Rename-KvKey app/moving/ hidden/ -Prefix -Connection $root
+        { Get-KvChange app/moving/ | Select-Object -First 1 | Undo-KvChange } |
+            Should -Throw '*keys that the user may not read*' -ErrorId 'KvPermissionDenied*'
+        Test-KvKey app/moving/a | Should -BeFalse
+    }
+
     It 'shares, lists and releases a lock' {
         'a', 'b' | ForEach-Object { $null = Lock-KvResource web -MaxHolders 2 -Owner $_ -TimeToLive 1h }
         (Get-KvLock web).Owner | Should -Be a, b
