@@ -9,17 +9,18 @@ internal static class SecretNames
     public const string Mask = "********";
 
     private const string Words =
-        "passw|passphrase|pwd|secret|token|credential"
-        + "|(api|access|account|private|signing|encryption)[-_. /]?key";
+        "passw|passphrase|pwd|secret|token|credential|authorization"
+        + "|(api|access|account|private|signing|encryption|ssh)[-_. /]?key";
 
     private static readonly Regex Name = new(
-        $@"{Words}|connection[-_. ]?string|(^|[-_./:])(pass|key|dsn)\z", RegexOptions.IgnoreCase);
+        $@"{Words}|connection[-_. ]?string|(^|[-_./:])(pass|pw|key|dsn|auth)\z|(?-i:[a-z](Pass|Key))\z",
+        RegexOptions.IgnoreCase);
 
-    /// <summary>A setting inside a value, a URL with a password, a private key, or a secret of the vault,
-    /// which may have any prefix.</summary>
+    /// <summary>A setting inside a value, a URL with a password or a signature, a private key, or a secret
+    /// of the vault, which may have any prefix.</summary>
     private static readonly Regex Content = new(
         $@"({Words})\w{{0,20}}[""']?\s{{0,4}}[:=]|://[^\s/:@]{{0,100}}:[^\s/@]{{1,200}}@|PRIVATE KEY-----"
-        + @"|(?-i:""Type"":""(String|SecureString|PSCredential|ByteArray|Hashtable)"")",
+        + @"|[?&]sig=|(?-i:""Type"":""(String|SecureString|PSCredential|ByteArray|Hashtable)"")",
         RegexOptions.IgnoreCase);
 
     public static bool Suggest(string key, params byte[]?[] values) =>

@@ -88,7 +88,7 @@ public sealed partial class KvStoreProvider
 
     private static KvConflictException Exists(KeyValue row, string? reason = null) => new(
         $"The key '{KvText.Decode(row.Key)}' already exists. "
-        + (reason ?? "Nothing was written. Use -Force to overwrite it."),
+        + (reason ?? "This item was not written. Use -Force to overwrite the key."),
         new KvKey(row, ValueForm.Text));
 
     private static KvValueException Invalid(string message) =>

@@ -103,7 +103,8 @@ public abstract class KeyTransferCommandBase : ChangeCommandBase
 
     private void Transfer(List<Renaming> renamings, bool writes)
     {
-        var (writer, transfer) = (NewWriter(), new KeyTransfer(Used.Client.Core, _isMove, Force));
+        var writer = NewWriter();
+        var transfer = new KeyTransfer(Used.Client.Core, _isMove, Force) { MaySplit = NonAtomic };
         List<Difference> written = [];
         if (writes)
         {

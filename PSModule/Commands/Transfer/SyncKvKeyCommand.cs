@@ -229,6 +229,12 @@ public sealed class SyncKvKeyCommand : KeyFileCommandBase
 
     private void SavePlan(string path, Review review, SyncPlan plan)
     {
+        if (Files.Contains(path))
+        {
+            throw KvValueException.InvalidArgument($"The plan would replace its source file '{path}'.");
+        }
+
+        plan.Comment = Comment;
         Emit(review, review.Change.Differences);
         Check(review.Change, isForOtherUser: true);
         if (ShouldProcess(path, "Save the plan"))
@@ -245,6 +251,7 @@ public sealed class SyncKvKeyCommand : KeyFileCommandBase
     private void ApplyPlan(string path)
     {
         var (plan, writer, client) = (SyncPlan.Read(path), NewWriter(), Used.Client.Core);
+        Comment = IsTyped(nameof(Comment)) ? Comment : plan.Comment;
         var change = Run(writer, call => plan.VerifyAsync(client, call));
         var review = new Review(change, $"the plan {path}", plan.Puts.Length + plan.Deletes.Length, PassThru)
         {

@@ -20,6 +20,9 @@ internal sealed class SyncPlan
 
     public byte[] Prefix { get; set; } = [];
 
+    /// <summary>The comment of the change, unless the command that applies the plan has one.</summary>
+    public string? Comment { get; set; }
+
     /// <summary>The names and revisions of all keys with the prefix.</summary>
     public KeyValue[] Stored { get; set; } = [];
 

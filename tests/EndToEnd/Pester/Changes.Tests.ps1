@@ -56,6 +56,7 @@ Describe 'A command with many keys' {
         @{ Id = 'KvConflict'; Command = { Copy-KvKey app/ taken/ -Prefix } }
         @{ Id = 'KvConflict'; Command = { Rename-KvKey app/ taken/ -Prefix -WhatIf } }
         @{ Id = 'KvConflict'; Command = { 'app/k1', 'app/k2' | Rename-KvKey -Destination one } }
+        @{ Id = 'KvConflict'; Command = { Rename-KvKey app/ app/k2* -Prefix -NonAtomic -Force } }
         @{ Id = 'KvKeyNotFound'; Command = { 'app/k1', 'none' | Copy-KvKey -Destination { "$_.old" } } }
         @{ Id = 'KvRequestTooLarge'; Command = { Import-KvKey $large -Prefix app/ } }
         @{ Id = 'KvRequestTooLarge'; Command = { Import-KvKey $large -Prefix app/ -NonAtomic } }
@@ -119,6 +120,13 @@ Describe 'A plan' {
         Get-Text | Should -Be $before
     }
 
+    It 'keeps its comment, and does not replace its source' {
+        $null = Sync-KvKey $TestDrive/app.env app/ -OutPlan $plan -Comment reviewed
+        Sync-KvKey -Plan $plan
+        (Get-KvChange app/ | Select-Object -First 1).Comment | Should -Be reviewed
+        { Sync-KvKey $TestDrive/app.env app/ -OutPlan $TestDrive/app.env } | Should -Throw '*its source file*'
+    }
+
     It 'fails in another cluster, and for another file' {
         (Get-Content $plan) -replace '"clusterId":"\d+"', '"clusterId":"7"' | Set-Content $plan
         { Sync-KvKey -Plan $plan } | Should -Throw '*is for cluster 7,*' -ErrorId 'KvConflict*'
@@ -158,6 +166,12 @@ Describe 'The table of differences' {
         @{ Key = 'db/url'; Value = 'postgres://app:hunter2@db/shop'; IsMasked = $true }
         @{ Key = 'all.json'; Value = '{"Smtp": {"Password": "hunter2"}}'; IsMasked = $true }
         @{ Key = 'vault/value/db'; Value = '{"Value":"hunter2","Type":"String"}'; IsMasked = $true }
+        @{ Key = 'Storage/MasterKey'; Value = 'hunter2'; IsMasked = $true }
+        @{ Key = 'AdminPass'; Value = 'hunter2'; IsMasked = $true }
+        @{ Key = 'DB_PW'; Value = 'hunter2'; IsMasked = $true }
+        @{ Key = 'headers/Authorization'; Value = 'Basic hunter2'; IsMasked = $true }
+        @{ Key = 'blob/url'; Value = 'https://store/c?sv=1&sig=hunter2'; IsMasked = $true }
+        @{ Key = 'cache/bypass'; Value = 'hunter2'; IsMasked = $false }
         @{ Key = 'keyboard/layout'; Value = 'hunter2'; IsMasked = $false }
         @{ Key = 'db/url'; Value = 'https://hunter2:8080/a@b'; IsMasked = $false }
     ) {
@@ -211,6 +225,25 @@ Describe 'The records of changes' {
         Get-Text $folder | Should -Be "${folder}b=2", "${folder}c=3"
         Get-Text "new$folder" | Should -BeNullOrEmpty
         (Get-KvChange $folder | Select-Object -First 1).Comment | Should -BeLike 'Undo revision *'
+    }
+
+    It 'are not undone if they concern only keys with a lease' {
+        Set-KvKey "${folder}instance" up -TimeToLive 1h
+        { Get-KvChange $folder | Select-Object -First 1 | Undo-KvChange } | Should -Throw '*only keys with a lease*'
+        Test-KvKey "${folder}instance" | Should -BeTrue
+    }
+
+    It 'are undone without the keys whose lease has ended' {
+        $lease = New-KvLease 1h
+        Set-KvKey "${folder}instance" up -LeaseId $lease.LeaseId
+        Remove-KvKey $folder -Prefix -Force
+        $lease | Remove-KvLease
+        Get-KvChange $folder | Select-Object -First 1 | Undo-KvChange
+        Get-Text $folder | Should -Be "${folder}b=2", "${folder}c=3"
+    }
+
+    It 'are not silently empty for a folder without its slash' {
+        { Get-KvChange $folder.TrimEnd('/') } | Should-FailOnce KvKeyNotFound
     }
 
     It 'are not undone if their keys have changed since, or if several are piped' {
