@@ -2,6 +2,7 @@
 // runspace has its own, so that parallel runspaces do not change each other's default; it is removed with the runspace.
 
 using System;
+using System.Collections.Concurrent;
 using System.Collections.Generic;
 using System.Linq;
 using System.Management.Automation.Runspaces;
@@ -21,7 +22,7 @@ internal sealed class KvSession
 
     /// <summary>Connections that last only as long as something refers to them.</summary>
     private readonly List<WeakReference<KvConnection>> _transient = [];
-    private readonly List<PutQueue> _queues = [];
+    private readonly ConcurrentDictionary<PutQueue, bool> _queues = new();
     private volatile KvConnection? _default;
 
     /// <summary>The session of this thread's runspace, or null without one.</summary>
@@ -88,32 +89,14 @@ internal sealed class KvSession
     }
 
     /// <summary>Registers a queue, so that later requests of this runspace wait for its writes.</summary>
-    public void Add(PutQueue queue)
-    {
-        lock (_gate)
-        {
-            _queues.Add(queue);
-        }
-    }
+    public void Add(PutQueue queue) => _queues[queue] = true;
 
-    public void Remove(PutQueue queue)
-    {
-        lock (_gate)
-        {
-            _queues.Remove(queue);
-        }
-    }
+    public void Remove(PutQueue queue) => _queues.TryRemove(queue, out _);
 
     /// <summary>Waits for all queued writes of this runspace, so that a pipeline can read what it has just written.</summary>
     public void FlushWrites()
     {
-        PutQueue[] queues;
-        lock (_gate)
-        {
-            queues = [.. _queues];
-        }
-
-        foreach (var queue in queues)
+        foreach (var queue in _queues.Keys)
         {
             queue.Flush();
         }
