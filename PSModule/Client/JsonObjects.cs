@@ -163,17 +163,8 @@ internal static class JsonObjects
         }
     }
 
-    private static JObject Properties(PSObject value, int depth)
-    {
-        var result = new JObject();
-        foreach (var property in value.Properties)
-        {
-            if (property.IsGettable)
-            {
-                result[property.Name] = ToToken(property.Value, depth - 1);
-            }
-        }
-
-        return result;
-    }
+    private static JObject Properties(PSObject value, int depth) => new(
+        from property in value.Properties
+        where property.IsGettable
+        select new JProperty(property.Name, ToToken(property.Value, depth - 1)));
 }

@@ -90,18 +90,8 @@ internal static class KvValue
 
     private static byte[]? AllBytes(IEnumerable items)
     {
-        var bytes = new List<byte>();
-        foreach (var item in items)
-        {
-            if (Plain(item) is not byte one)
-            {
-                return null;
-            }
-
-            bytes.Add(one);
-        }
-
-        return [.. bytes];
+        var plain = items.Cast<object?>().Select(Plain).ToList();
+        return plain.TrueForAll(static item => item is byte) ? [.. plain.Cast<byte>()] : null;
     }
 
     private static KvValueException NotText(object? plain) => plain switch

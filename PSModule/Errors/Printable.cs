@@ -3,50 +3,23 @@
 
 using System.Globalization;
 using System.Text;
+using System.Text.RegularExpressions;
 
 namespace Kv.PowerShell.Errors;
 
 internal static class Printable
 {
-    private const int ByteMask = 0xFF;
+    // A low surrogate without a high one stands for a byte that is not text.
+    private static readonly Regex Unsafe = new(
+        @"[\p{Cc}-[\t\r\n]]|\r(?!\n)|[\u061C\u200E\u200F\u2028-\u202E\u2066-\u2069]"
+            + @"|(?<![\uD800-\uDBFF])[\uDC80-\uDCFF]");
 
     /// <summary>For messages: keeps line breaks and tabs, and escapes other control characters.</summary>
-    public static string Text(string text)
-    {
-        StringBuilder? shown = null;
-        for (var i = 0; i < text.Length; i++)
-        {
-            var c = text[i];
-            var isPair = char.IsHighSurrogate(c) && i + 1 < text.Length && char.IsLowSurrogate(text[i + 1]);
-            var escape = isPair || c is '\n' or '\t' || (c == '\r' && i + 1 < text.Length && text[i + 1] == '\n') ? null : Escape(c);
-            if (escape is not null)
-            {
-                shown ??= new StringBuilder(text, 0, i, text.Length * 2);
-                shown.Append(escape);
-                continue;
-            }
-
-            shown?.Append(c);
-            if (isPair)
-            {
-                i++;
-                shown?.Append(text[i]);
-            }
-        }
-
-        return shown?.ToString() ?? text;
-    }
+    public static string Text(string text) => Unsafe.Replace(text, static found => Escape(found.Value[0]));
 
     /// <summary>For tables: the same on a single line.</summary>
     public static string Line(string text) => Text(text).Replace("\r\n", " ").Replace('\n', ' ').Replace('\t', ' ');
 
-    /// <summary>Escapes control characters and bytes that are not text; returns null for other characters.</summary>
-    private static string? Escape(char c) => c switch
-    {
-        < ' ' or '\x7f' => "\\x" + ((int)c).ToString("x2", CultureInfo.InvariantCulture),
-        >= '\uDC80' and <= '\uDCFF' => "\\x" + (c & ByteMask).ToString("x2", CultureInfo.InvariantCulture),
-        (>= '\u0080' and <= '\u009F') or '\u061C' or '\u200E' or '\u200F' or (>= '\u2028' and <= '\u202E') or (>= '\u2066' and <= '\u2069') =>
-            "\\u" + ((int)c).ToString("x4", CultureInfo.InvariantCulture),
-        _ => null,
-    };
+    private static string Escape(char c) =>
+        c < 0x80 || char.IsLowSurrogate(c) ? $@"\x{c & 0xFF:x2}" : $@"\u{(int)c:x4}";
 }

@@ -70,13 +70,7 @@ public class KvDifference : KvClusterItem
     private int CommonLength()
     {
         var (before, after) = (Before?.Value as string ?? string.Empty, After?.Value as string ?? string.Empty);
-        var length = 0;
-        while (length < before.Length && length < after.Length && before[length] == after[length])
-        {
-            length++;
-        }
-
-        return length;
+        return before.Zip(after, static (one, other) => one == other).TakeWhile(static same => same).Count();
     }
 }
 

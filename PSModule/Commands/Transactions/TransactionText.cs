@@ -105,20 +105,14 @@ internal static class TransactionText
 
     private static List<string> Words(string line)
     {
-        var words = new List<string>();
-        for (var at = 0; line.Substring(at).Trim().Length > 0;)
+        var words = Word.Matches(line).Cast<Match>().ToList();
+        if (words.Sum(static word => word.Length) < line.TrimEnd().Length)
         {
-            var match = Word.Match(line, at);
-            if (!match.Success)
-            {
-                throw Refused(line, "a closing quote is missing");
-            }
-
-            words.Add(match.Groups["raw"].Success ? match.Groups["raw"].Value : Unquote(match.Groups["word"].Value));
-            at = match.Index + match.Length;
+            throw Refused(line, "a closing quote is missing");
         }
 
-        return words;
+        return words.ConvertAll(static word =>
+            word.Groups["raw"].Success ? word.Groups["raw"].Value : Unquote(word.Groups["word"].Value));
     }
 
     private static string Unquote(string text)

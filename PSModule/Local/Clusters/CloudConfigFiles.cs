@@ -25,11 +25,8 @@ internal static class CloudConfigFiles
     {
         Directory.CreateDirectory(folder);
         List<string> written = [WriteFile(folder, ServiceFiles.Unit, Unit())];
-        foreach (var name in names)
-        {
-            written.Add(WriteFile(folder, name + ".user-data", UserData(name, discovery)));
-        }
-
+        written.AddRange(names.Select(name =>
+            WriteFile(folder, name + ".user-data", UserData(name, discovery))));
         return written;
     }
 

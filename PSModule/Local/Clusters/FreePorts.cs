@@ -28,21 +28,14 @@ internal static class FreePorts
     /// <exception cref="KvNodeException">Too few free ports were found.</exception>
     public static int[] Choose(int count)
     {
-        var ports = new List<int>(count);
-        for (var i = 0; i < Count && ports.Count < count; i++)
-        {
-            var port = First + (int)((uint)Interlocked.Increment(ref _next) % Count);
-            if (IsFree(port))
-            {
-                ports.Add(port);
-            }
-        }
-
-        return ports.Count == count
-            ? [.. ports]
+        int[] ports = [.. Enumerable.Range(0, Count).Select(static _ => Next()).Where(IsFree).Take(count)];
+        return ports.Length == count
+            ? ports
             : throw new KvNodeException(
                 KvErrorId.ClusterFileFailed, ErrorCategory.ResourceUnavailable, "There are not enough free ports.");
     }
+
+    private static int Next() => First + (int)((uint)Interlocked.Increment(ref _next) % Count);
 
     private static bool IsFree(int port)
     {

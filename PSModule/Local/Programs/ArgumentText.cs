@@ -27,21 +27,9 @@ internal static class ArgumentText
             return argument;
         }
 
-        var text = new StringBuilder("\"");
-        var backslashes = 0;
-        foreach (var c in argument)
-        {
-            // Double backslashes only before a quote.
-            if (c == '"')
-            {
-                text.Append('\\', backslashes + 1);
-            }
-
-            backslashes = c == '\\' ? backslashes + 1 : 0;
-            text.Append(c);
-        }
-
-        return text.Append('\\', backslashes).Append('"').ToString();
+        // Double backslashes only before a quote, which includes the closing one.
+        var doubled = Regex.Replace(argument, @"(\\*)(""|\z)", "$1$1$2");
+        return $"\"{doubled.Replace("\"", "\\\"")}\"";
     }
 
     public static string ForShell(string argument) => IsPlain(argument) ? argument : $"'{argument.Replace("'", "'\\''")}'";
