@@ -1,4 +1,5 @@
 using System.Text;
+using System.Text.RegularExpressions;
 
 namespace Kv.Client.Core;
 
@@ -77,30 +78,10 @@ internal static class KvText
 
     private static byte[] EncodeEscaped(string text)
     {
-        using var bytes = new MemoryStream(text.Length * 2);
-        var plainFrom = 0;
-        for (var i = 0; i < text.Length; i++)
-        {
-            if (IsPair(text, i))
-            {
-                i++;
-            }
-            else if (IsEscape(text[i]))
-            {
-                WritePlain(bytes, text, plainFrom, i);
-                bytes.WriteByte((byte)(text[i] - EscapeBase));
-                plainFrom = i + 1;
-            }
-        }
-
-        WritePlain(bytes, text, plainFrom, text.Length);
-        return bytes.ToArray();
-    }
-
-    private static void WritePlain(MemoryStream bytes, string text, int from, int to)
-    {
-        var plain = Lenient.GetBytes(text.Substring(from, to - from));
-        bytes.Write(plain, 0, plain.Length);
+        // Plain text and single escapes alternate. After a high surrogate, the character is part of a pair.
+        var parts = Regex.Split(text, @"(?<![\uD800-\uDBFF])([\uDC80-\uDCFF])");
+        return [.. parts.SelectMany(
+            (part, i) => i % 2 == 0 ? Lenient.GetBytes(part) : [(byte)(part[0] - EscapeBase)])];
     }
 
     /// <summary>Returns null if these bytes are not one character in UTF-8.</summary>
