@@ -36,6 +36,9 @@ internal sealed class KeyRange(byte[] start, byte[]? end, WildcardPattern? filte
     /// <summary>The key, or the prefix of a range that has one. It is empty for all keys.</summary>
     public byte[] Beginning => Start == Zero ? [] : Start;
 
+    /// <summary>The target of an error: the key, or the description of a range.</summary>
+    public string Target => IsSingle ? KvText.Decode(Start) : Description;
+
     /// <summary>Applies the wildcard filter to a key of the range.</summary>
     public bool Matches(byte[] key) => Filter is null || Filter.IsMatch(KvText.Decode(key));
 

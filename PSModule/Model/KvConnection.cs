@@ -14,13 +14,12 @@ public sealed class KvConnection : IDisposable
 {
     private static readonly ConditionalWeakTable<KvClient, WeakReference<KvConnection>> ByClient = new();
     private static int _lastId;
-    private readonly KvClient _client;
     private volatile bool _isClosed;
     private volatile MemberUrls? _members;
 
     internal KvConnection(KvClient client, string? serverVersion)
     {
-        _client = client;
+        Client = client;
         Id = Interlocked.Increment(ref _lastId);
         FirstHexClusterId = HexClusterId;
         ServerVersion = serverVersion;
@@ -33,19 +32,19 @@ public sealed class KvConnection : IDisposable
 
     /// <summary>The endpoints in their original order. With a profile, or after a restore, they follow the
     /// changes of the members.</summary>
-    public string[] Endpoint => _client.Endpoints.Listed;
+    public string[] Endpoint => Client.Endpoints.Listed;
 
     /// <summary>The file with the certificate authorities that the connection trusts, or null.</summary>
-    public string? CACertificateFile => _client.Options.AuthorityFile;
+    public string? CACertificateFile => Client.Options.AuthorityFile;
 
     /// <summary>The preferred endpoint: the last one that worked.</summary>
-    public string CurrentEndpoint => _client.Current.Text;
+    public string CurrentEndpoint => Client.Current.Text;
 
     /// <summary>The name of the local cluster or of the profile, or null. -Connection accepts it.</summary>
     public string? ClusterName { get; internal set; }
 
     /// <summary>The id of the cluster. After a restore, it changes with the next call.</summary>
-    public ulong ClusterId => _client.Cluster.Id;
+    public ulong ClusterId => Client.Cluster.Id;
 
     /// <summary>The id of the cluster in hexadecimal, as etcdctl shows it.</summary>
     public string HexClusterId => ClusterId.ToString("x", CultureInfo.InvariantCulture);
@@ -54,29 +53,29 @@ public sealed class KvConnection : IDisposable
     public string? ServerVersion { get; }
 
     /// <summary>The user that the connection logs in as, or null.</summary>
-    public string? UserName => _client.Options.UserName;
+    public string? UserName => Client.Options.UserName;
 
     /// <summary>The domain account of the login, such as anna@CORP.EXAMPLE, or null.</summary>
-    public string? Principal => _client.Options.Identity?.Account?.Principal;
+    public string? Principal => Client.Options.Identity?.Account?.Principal;
 
     /// <summary>The time when the connection was opened.</summary>
     public DateTime ConnectedAt { get; }
 
     /// <summary>The time limit of an operation; -TimeoutSec of a cmdlet overrides it.</summary>
-    public TimeSpan OperationTimeout => _client.Options.OperationTimeout;
+    public TimeSpan OperationTimeout => Client.Options.OperationTimeout;
 
     /// <summary>True until the connection is closed.</summary>
     public bool IsOpen => !_isClosed;
 
-    internal KvClient Client => _client;
+    internal KvClient Client { get; }
 
     /// <summary>The id at the time of connecting. Paths contain it, so it does not change with a
     /// restore.</summary>
     internal string FirstHexClusterId { get; }
 
-    private string[] Urls => _client.Endpoints.All;
+    private string[] Urls => Client.Endpoints.All;
 
-    private string? Login => UserName ?? _client.Options.ClientIdentity?.Certificate.Subject;
+    private string? Login => UserName ?? Client.Options.ClientIdentity?.Certificate.Subject;
 
     /// <summary>Closes the connection. Requests in progress fail.</summary>
     public void Dispose()
@@ -84,7 +83,7 @@ public sealed class KvConnection : IDisposable
         if (!_isClosed)
         {
             _isClosed = true;
-            _client.Dispose();
+            Client.Dispose();
         }
     }
 
@@ -100,7 +99,7 @@ public sealed class KvConnection : IDisposable
     /// <summary>True if the connection leads to the cluster that had this id at these endpoints, or to its
     /// successor.</summary>
     internal bool LeadsTo(ulong id, string[] endpoints) =>
-        _client.Cluster.IsOrWas(id) && (Overlap(Urls, endpoints) || Lists(endpoints));
+        Client.Cluster.IsOrWas(id) && (Overlap(Urls, endpoints) || Lists(endpoints));
 
     /// <summary>True if the client belongs to a connection to this cluster.</summary>
     internal bool HasSameCluster(KvClient client) =>
@@ -112,13 +111,13 @@ public sealed class KvConnection : IDisposable
     /// restore.</summary>
     internal bool HasSameId(KvConnection other) =>
         other.ClusterId == ClusterId
-        || (_client.Cluster.IsOrWas(other.ClusterId) && other.HasLeftItsCluster())
-        || (other._client.Cluster.IsOrWas(ClusterId) && HasLeftItsCluster());
+        || (Client.Cluster.IsOrWas(other.ClusterId) && other.HasLeftItsCluster())
+        || (other.Client.Cluster.IsOrWas(ClusterId) && HasLeftItsCluster());
 
     /// <summary>True if both connect the same user to the same endpoints.</summary>
     internal bool Repeats(KvConnection other) =>
         (other.ClusterName, other.Login) == (ClusterName, Login)
-        && (_client.Cluster.IsOrWas(other.ClusterId) || other._client.Cluster.IsOrWas(ClusterId))
+        && (Client.Cluster.IsOrWas(other.ClusterId) || other.Client.Cluster.IsOrWas(ClusterId))
         && new HashSet<string>(Endpoint).SetEquals(other.Endpoint);
 
     private static bool Overlap(string[] urls, string[] others)
@@ -148,7 +147,7 @@ public sealed class KvConnection : IDisposable
         try
         {
             var call = new KvCall(OperationTimeout, CancellationToken.None);
-            var members = _client.MemberListAsync(call).GetAwaiter().GetResult().Members;
+            var members = Client.MemberListAsync(call).GetAwaiter().GetResult().Members;
             return _members = new(ClusterId, [.. members.SelectMany(static m => m.ClientUrls ?? [])]);
         }
         catch (KvException)

@@ -68,14 +68,13 @@ public sealed class KvDiscoveryToken
     {
         Url = url;
         Size = size;
-        Token = url.Substring(url.LastIndexOf('/') + 1);
     }
 
     /// <summary>The value of --discovery for every member.</summary>
     public string Url { get; }
 
     /// <summary>The last part of the URL.</summary>
-    public string Token { get; }
+    public string Token => Url.Substring(Url.LastIndexOf('/') + 1);
 
     /// <summary>The number of initial members of the cluster.</summary>
     public int Size { get; }

@@ -18,7 +18,6 @@ public abstract class KvCommandBase : PSCmdlet, IDisposable
     private static readonly TimeSpan ProgramInterval = TimeSpan.FromMilliseconds(500);
 
     private readonly CancellationTokenSource _stop = new();
-    private bool _isDisposed;
 
     /// <summary>Canceled when the user stops the command and when the command ends.</summary>
     internal CancellationToken Stop => _stop.Token;
@@ -56,9 +55,8 @@ public abstract class KvCommandBase : PSCmdlet, IDisposable
     /// <param name="disposing">True if called by Dispose.</param>
     protected virtual void Dispose(bool disposing)
     {
-        if (disposing && !_isDisposed)
+        if (disposing)
         {
-            _isDisposed = true;
             _stop.Cancel();
         }
     }

@@ -14,8 +14,6 @@ namespace Kv.PowerShell.Commands;
 [OutputType(typeof(KvNode))]
 public sealed class AddKvClusterNodeCommand : LocalClusterCommandBase
 {
-    private const int TimeoutDefault = 30;
-
     /// <summary>The node receives the log but cannot vote until it is promoted.</summary>
     [Parameter]
     public SwitchParameter Learner { get; set; }
@@ -32,7 +30,7 @@ public sealed class AddKvClusterNodeCommand : LocalClusterCommandBase
     [Parameter]
     [DurationTransformation]
     [ValidateRange(1, Duration.WaitSecondsMax)]
-    public int TimeoutSec { get; set; } = TimeoutDefault;
+    public int TimeoutSec { get; set; } = 30;
 
     private protected override void Act(LocalCluster cluster) =>
         TryFiles(cluster.Folder, KvErrorId.ClusterFileFailed, () => AddNode(cluster));

@@ -18,14 +18,13 @@ public sealed class NewKvClusterCommand : NodeProgramCommandBase
 {
     private const string Local = "Local";
     private const string Hosts = "Hosts";
-    private const int NodesDefault = 3;
 
     private readonly List<string> _hosts = [];
 
     /// <summary>The number of nodes on this machine.</summary>
     [Parameter(ParameterSetName = Local, ValueFromPipelineByPropertyName = true)]
     [ValidateRange(1, 9)]
-    public int Count { get; set; } = NodesDefault;
+    public int Count { get; set; } = 3;
 
     /// <summary>The host names. Each host gets one node.</summary>
     [Parameter(ParameterSetName = Hosts, Mandatory = true, ValueFromPipelineByPropertyName = true)]

@@ -8,8 +8,6 @@ namespace Kv.PowerShell.Commands;
 /// <summary>Base class of the cmdlets that start local nodes.</summary>
 public abstract class NodeStartCommandBase : NodeSelectionCommandBase
 {
-    private const int TimeoutDefault = 30;
-
     /// <summary>The kvnode program. By default, it is searched for in the variable KVNODE, the folder next to the module's, the
     /// PATH, and the module's package.</summary>
     [Parameter]
@@ -25,7 +23,7 @@ public abstract class NodeStartCommandBase : NodeSelectionCommandBase
     [Parameter]
     [DurationTransformation]
     [ValidateRange(1, Duration.WaitSecondsMax)]
-    public int TimeoutSec { get; set; } = TimeoutDefault;
+    public int TimeoutSec { get; set; } = 30;
 
     /// <summary>Returns the nodes.</summary>
     [Parameter]

@@ -30,24 +30,13 @@ internal sealed class NodeStopper(KvCommandBase command, bool isForced, int time
             }
             else if (node.State == KvNodeState.Running && NodeRecord.Read(LocalCluster.RecordPath(node)) is { } record)
             {
-                Signal(record);
+                Action<NodeRecord> signal = isForced ? NodeProcess.Kill : NodeProcess.RequestStop;
+                signal(record);
                 stopping.Add((node, record));
             }
         }
 
         return WaitForEnd(stopping);
-    }
-
-    private void Signal(NodeRecord record)
-    {
-        if (isForced)
-        {
-            NodeProcess.Kill(record);
-        }
-        else
-        {
-            NodeProcess.RequestStop(record);
-        }
     }
 
     /// <summary>Waits for all nodes, and kills those that exceed the time limit. Returns false if one could not be

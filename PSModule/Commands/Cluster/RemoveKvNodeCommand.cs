@@ -12,8 +12,6 @@ namespace Kv.PowerShell.Commands;
 [OutputType(typeof(void))]
 public sealed class RemoveKvNodeCommand : NodeSelectionCommandBase
 {
-    private const int TimeoutDefault = 30;
-
     /// <summary>The connection for removing the member. By default, the default connection if it belongs to the node's cluster,
     /// otherwise a temporary one.</summary>
     [Parameter]
@@ -25,7 +23,7 @@ public sealed class RemoveKvNodeCommand : NodeSelectionCommandBase
     [Parameter]
     [DurationTransformation]
     [ValidateRange(1, Duration.WaitSecondsMax)]
-    public int TimeoutSec { get; set; } = TimeoutDefault;
+    public int TimeoutSec { get; set; } = 30;
 
     /// <inheritdoc/>
     protected override void EndProcessing()

@@ -10,13 +10,11 @@ namespace Kv.PowerShell.Commands;
 [OutputType(typeof(KvNode))]
 public sealed class StopKvNodeCommand : NodeSelectionCommandBase
 {
-    private const int TimeoutDefault = 10;
-
     /// <summary>The seconds a node may take to stop before it is killed.</summary>
     [Parameter]
     [DurationTransformation]
     [ValidateRange(1, Duration.WaitSecondsMax)]
-    public int TimeoutSec { get; set; } = TimeoutDefault;
+    public int TimeoutSec { get; set; } = 10;
 
     /// <summary>Kills the nodes immediately, to simulate a crash.</summary>
     [Parameter]

@@ -15,7 +15,6 @@ namespace Kv.PowerShell.Commands;
 [OutputType(typeof(KvClusterStatus))]
 public sealed class WaitKvClusterCommand : KvCommandBase
 {
-    private const int TimeoutDefault = 60;
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan AskLimit = TimeSpan.FromSeconds(5);
 
@@ -40,7 +39,7 @@ public sealed class WaitKvClusterCommand : KvCommandBase
     [Parameter]
     [DurationTransformation]
     [ValidateRange(1, Duration.WaitSecondsMax)]
-    public int TimeoutSec { get; set; } = TimeoutDefault;
+    public int TimeoutSec { get; set; } = 60;
 
     /// <inheritdoc/>
     protected override void ProcessRecord()

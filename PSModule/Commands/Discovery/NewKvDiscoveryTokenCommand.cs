@@ -10,13 +10,11 @@ namespace Kv.PowerShell.Commands;
 [OutputType(typeof(KvDiscoveryToken))]
 public sealed class NewKvDiscoveryTokenCommand : RegistryCommandBase
 {
-    private const int SizeDefault = 3;
-
     /// <summary>The number of initial members of the cluster.</summary>
     [Parameter(Position = 0, ValueFromPipelineByPropertyName = true)]
     [Alias("Count")]
     [ValidateRange(1, 1000)]
-    public int Size { get; set; } = SizeDefault;
+    public int Size { get; set; } = 3;
 
     /// <summary>The host:port or URL of the node that stores the token. By default, the endpoint of the default connection,
     /// otherwise http://127.0.0.1:2379.</summary>

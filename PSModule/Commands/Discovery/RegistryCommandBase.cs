@@ -12,13 +12,11 @@ namespace Kv.PowerShell.Commands;
 /// <summary>Base class of the cmdlets that use a discovery registry, with the same TLS parameters as Connect-KvCluster.</summary>
 public abstract class RegistryCommandBase : KvCommandBase
 {
-    private const int TimeoutDefault = 10;
-
     /// <summary>The time limit for one request, in seconds.</summary>
     [Parameter]
     [DurationTransformation]
     [ValidateRange(1, Duration.WaitSecondsMax)]
-    public int TimeoutSec { get; set; } = TimeoutDefault;
+    public int TimeoutSec { get; set; } = 10;
 
     /// <summary>The client certificate with its private key, for registries that request one.</summary>
     [Parameter]

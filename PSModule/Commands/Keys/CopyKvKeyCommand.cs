@@ -8,9 +8,5 @@ namespace Kv.PowerShell.Commands;
 [OutputType(typeof(KvKey))]
 public sealed class CopyKvKeyCommand : KeyTransferCommandBase
 {
-    /// <summary>Creates the command.</summary>
-    public CopyKvKeyCommand()
-        : base("Copy", false)
-    {
-    }
+    private protected override bool IsMove => false;
 }

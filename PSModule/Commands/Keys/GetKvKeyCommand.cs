@@ -116,7 +116,7 @@ public sealed class GetKvKeyCommand : KeySelectionCommandBase
             catch (KvException failure)
             {
                 PointToBackup(failure, range);
-                Report(failure, range.IsSingle ? KvText.Decode(range.Start) : range.Description);
+                Report(failure, range.Target);
             }
         }
     }
@@ -169,18 +169,14 @@ public sealed class GetKvKeyCommand : KeySelectionCommandBase
     private void WriteRow(KeyValue row)
     {
         var form = KeysOnly ? ValueForm.None : AsJson ? ValueForm.Json : AsByteStream ? ValueForm.Bytes : ValueForm.Text;
-        KvKey key;
         try
         {
-            key = new KvKey(row, form);
+            WriteObject(new KvKey(row, form));
         }
         catch (KvValueException failure)
         {
             Report(failure, KvText.Decode(row.Key));
-            return;
         }
-
-        WriteObject(key);
     }
 
     private long Count(KeyRange range)

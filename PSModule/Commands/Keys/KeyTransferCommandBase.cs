@@ -13,17 +13,9 @@ namespace Kv.PowerShell.Commands;
 /// revision, at its end.</summary>
 public abstract class KeyTransferCommandBase : ChangeCommandBase
 {
-    private readonly string _action;
-    private readonly bool _isMove;
     private readonly List<(KvConnection Connection, Renaming Renaming, bool IsApproved)> _items = [];
     private KvConnection? _writing;
     private bool _hasFailed;
-
-    private protected KeyTransferCommandBase(string action, bool isMove)
-    {
-        _action = action;
-        _isMove = isMove;
-    }
 
     /// <summary>The exact key, or with -Prefix the prefix of the keys.</summary>
     [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
@@ -54,6 +46,10 @@ public abstract class KeyTransferCommandBase : ChangeCommandBase
     public SwitchParameter PassThru { get; set; }
 
     private protected override bool FollowsInput => _writing is null;
+
+    private protected abstract bool IsMove { get; }
+
+    private string Verb => IsMove ? "Rename" : "Copy";
 
     /// <inheritdoc/>
     protected override void ProcessRecord()
@@ -98,13 +94,13 @@ public abstract class KeyTransferCommandBase : ChangeCommandBase
                 (new(range.Beginning, KvText.Encode(NewPrefix(range)), true), range.Description);
         }
 
-        _items.Add((Used, renaming, ShouldProcess(source, $"{_action} to '{KvText.Decode(renaming.To)}'")));
+        _items.Add((Used, renaming, ShouldProcess(source, $"{Verb} to '{KvText.Decode(renaming.To)}'")));
     }
 
     private void Transfer(List<Renaming> renamings, bool writes)
     {
         var writer = NewWriter();
-        var transfer = new KeyTransfer(Used.Client.Core, _isMove, Force) { MaySplit = NonAtomic };
+        var transfer = new KeyTransfer(Used.Client.Core, IsMove, Force) { MaySplit = NonAtomic };
         List<Difference> written = [];
         if (writes)
         {

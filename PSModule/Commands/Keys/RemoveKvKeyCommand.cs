@@ -45,14 +45,7 @@ public sealed class RemoveKvKeyCommand : KeySelectionCommandBase, ICommented
 
         foreach (var range in Ranges())
         {
-            try
-            {
-                Remove(range);
-            }
-            catch (KvException failure)
-            {
-                Report(failure, range.IsSingle ? KvText.Decode(range.Start) : range.Description);
-            }
+            Try(range.Target, () => Remove(range));
         }
     }
 
@@ -83,7 +76,7 @@ public sealed class RemoveKvKeyCommand : KeySelectionCommandBase, ICommented
     private void RemoveInterval(KeyRange range)
     {
         RequireFolder(range);
-        var counting = new RangeRequest { Key = range.Start, RangeEnd = range.End, CountOnly = true };
+        var counting = range.ToRequest() with { CountOnly = true };
         var count = Send((client, call) => client.RangeAsync(counting, call)).Count;
         if (count > 0 && MayRemoveMany(range, count))
         {

@@ -8,9 +8,5 @@ namespace Kv.PowerShell.Commands;
 [OutputType(typeof(KvKey))]
 public sealed class RenameKvKeyCommand : KeyTransferCommandBase
 {
-    /// <summary>Creates the command.</summary>
-    public RenameKvKeyCommand()
-        : base("Rename", true)
-    {
-    }
+    private protected override bool IsMove => true;
 }

@@ -12,11 +12,9 @@ namespace Kv.PowerShell.Local;
 
 internal sealed class LocalCluster(string folder, ClusterFile file)
 {
-    private readonly ClusterFile _file = file;
-
     public string Folder => folder;
 
-    public string Name => _file.Name;
+    public string Name => file.Name;
 
     public LocalAccess Access =>
         new([.. Nodes().Where(static n => n.State != KvNodeState.Removed).Select(static n => n.ClientUrl)], Certificates?.AuthorityFile);
@@ -25,7 +23,7 @@ internal sealed class LocalCluster(string folder, ClusterFile file)
     public bool HasData => Nodes().Any(static n => n.State == KvNodeState.Running || Directory.Exists(n.DataDirectory));
 
     /// <summary>Null for a cluster without TLS.</summary>
-    public LocalCertificates? Certificates => _file.Tls ? new LocalCertificates(Folder) : null;
+    public LocalCertificates? Certificates => file.Tls ? new LocalCertificates(Folder) : null;
 
     public static bool Exists(string folder) => File.Exists(Path.Combine(folder, ClusterFile.FileName));
 
@@ -62,7 +60,7 @@ internal sealed class LocalCluster(string folder, ClusterFile file)
     }
 
     public bool IsReachedBy(KvConnection connection) => connection.Client.Options.Endpoints
-        .Any(e => e.Uri.IsLoopback && _file.Nodes.Exists(n => new Uri(n.ClientUrl).Port == e.Uri.Port));
+        .Any(e => e.Uri.IsLoopback && file.Nodes.Exists(n => new Uri(n.ClientUrl).Port == e.Uri.Port));
 
     /// <summary>Returns the members of a restored cluster as name=peer-url: the restored nodes, and the remaining initial ones,
     /// which may be restored separately.</summary>
@@ -73,18 +71,18 @@ internal sealed class LocalCluster(string folder, ClusterFile file)
     public KvNode AddJoining(IEnumerable<string> members)
     {
         var ports = FreePorts.Source(2);
-        var node = NewNode(_file, ports[0], ports[1]);
+        var node = NewNode(file, ports[0], ports[1]);
         node.Joins = string.Join(",", members.Concat([$"{node.Name}={node.PeerUrl}"]));
-        _file.Nodes.Add(node);
-        _file.Write(Folder);
+        file.Nodes.Add(node);
+        file.Write(Folder);
         return Describe(node);
     }
 
     /// <summary>Removes a node from the cluster file.</summary>
     public void Forget(KvNode node)
     {
-        _file.Nodes.RemoveAll(n => n.Name == node.Name);
-        _file.Write(Folder);
+        file.Nodes.RemoveAll(n => n.Name == node.Name);
+        file.Write(Folder);
     }
 
     /// <summary>Deletes a stopped node with its files.</summary>
@@ -92,7 +90,7 @@ internal sealed class LocalCluster(string folder, ClusterFile file)
     {
         if (HasData)
         {
-            _file.InitialCluster ??= Peers(static n => n.Joins is null);
+            file.InitialCluster ??= Peers(static n => n.Joins is null);
         }
 
         // The files go first, because a new node may get the same name.
@@ -109,22 +107,22 @@ internal sealed class LocalCluster(string folder, ClusterFile file)
     /// <summary>Sets the destination of the cluster's backups for the next start of its nodes.</summary>
     public void ChangeBackup(string destination)
     {
-        _file.BackupTo = destination;
-        _file.Write(Folder);
+        file.BackupTo = destination;
+        file.Write(Folder);
     }
 
     /// <summary>Records that a restore has changed the cluster's id, so that profiles keep working. An
     /// earlier id can return, because the same settings give a snapshot the same id.</summary>
     public void ChangeId(string previous, string next)
     {
-        _file.ReplacesClusters = [.. (_file.ReplacesClusters ?? []).Union([previous]).Except([next])];
-        _file.Write(Folder);
+        file.ReplacesClusters = [.. (file.ReplacesClusters ?? []).Union([previous]).Except([next])];
+        file.Write(Folder);
     }
 
     private static string RemovedPath(string folder, string node) => Path.Combine(folder, node + ".removed");
 
     private string Peers(Func<ClusterFileNode, bool> filter) =>
-        string.Join(",", _file.Nodes.Where(filter).Select(static n => $"{n.Name}={n.PeerUrl}"));
+        string.Join(",", file.Nodes.Where(filter).Select(static n => $"{n.Name}={n.PeerUrl}"));
 
     private static ClusterFileNode NewNode(ClusterFile file, int clientPort, int peerPort)
     {
@@ -143,7 +141,7 @@ internal sealed class LocalCluster(string folder, ClusterFile file)
         };
     }
 
-    public IEnumerable<KvNode> Nodes() => _file.Nodes.Select(Describe);
+    public IEnumerable<KvNode> Nodes() => file.Nodes.Select(Describe);
 
     private KvNode Describe(ClusterFileNode node)
     {
@@ -151,7 +149,7 @@ internal sealed class LocalCluster(string folder, ClusterFile file)
         var isAlive = record is not null && NodeProcess.IsAlive(record);
         var settings = Settings(node);
         var log = Path.Combine(Folder, node.Name + ".log");
-        return new KvNode(node.Name, _file.Name, Folder)
+        return new KvNode(node.Name, file.Name, Folder)
         {
             State = isAlive ? KvNodeState.Running
                 : File.Exists(RemovedPath(Folder, node.Name)) ? KvNodeState.Removed
@@ -171,14 +169,14 @@ internal sealed class LocalCluster(string folder, ClusterFile file)
     private NodeSettings Settings(ClusterFileNode node) => new(
         node.Name, Path.Combine(Folder, node.Name + ".kv"), node.ClientUrl, node.PeerUrl)
     {
-        InitialCluster = node.Joins ?? _file.InitialCluster ?? Peers(static n => n.Joins is null),
+        InitialCluster = node.Joins ?? file.InitialCluster ?? Peers(static n => n.Joins is null),
         Joins = node.Joins is not null,
-        Token = _file.Token,
+        Token = file.Token,
         Certificates = Certificates,
-        Discovery = _file.Discovery,
-        BackupTo = _file.BackupTo,
-        ReplacesClusters = _file.ReplacesClusters,
-        Retention = _file.Retention,
+        Discovery = file.Discovery,
+        BackupTo = file.BackupTo,
+        ReplacesClusters = file.ReplacesClusters,
+        Retention = file.Retention,
     };
 }
 
