@@ -120,19 +120,13 @@ internal sealed class ClusterAccess : IDisposable
     }
 
     public Task<MemberListResponse> RemoveAsync(MachineFacts machine, ulong id) =>
-        _client.SendToAsync<MemberListResponse>(
-            KvEndpoint.Parse(machine.Endpoint),
-            "/v3/cluster/member/remove",
-            new MemberChangeRequest(id),
-            Call());
+        SendAsync<MemberListResponse>(machine, "/v3/cluster/member/remove", new MemberChangeRequest(id));
 
     public async Task<BackupStatus> BackupAsync(MachineFacts machine)
     {
         try
         {
-            var endpoint = KvEndpoint.Parse(machine.Endpoint);
-            return await _client.SendToAsync<BackupStatus>(endpoint, "/kv/backup", null, Call())
-                .ConfigureAwait(false);
+            return await SendAsync<BackupStatus>(machine, "/kv/backup").ConfigureAwait(false);
         }
         catch (KvException failure)
         {
@@ -145,9 +139,7 @@ internal sealed class ClusterAccess : IDisposable
     {
         try
         {
-            var endpoint = KvEndpoint.Parse(machine.Endpoint);
-            var inventory = await _client.SendToAsync<Inventory>(endpoint, "/kv/inventory", null, Call())
-                .ConfigureAwait(false);
+            var inventory = await SendAsync<Inventory>(machine, "/kv/inventory").ConfigureAwait(false);
             return machine with { Data = machine.Data with { Inventory = inventory } };
         }
         catch (KvException failure)
@@ -206,6 +198,9 @@ internal sealed class ClusterAccess : IDisposable
             Credential = credential,
         });
     }
+
+    private Task<T> SendAsync<T>(MachineFacts machine, string path, object? request = null)
+        where T : class => _client.SendToAsync<T>(KvEndpoint.Parse(machine.Endpoint), path, request, Call());
 
     private KvCall Call() => new(RequestTimeout, _stop);
 

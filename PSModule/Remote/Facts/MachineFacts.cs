@@ -115,6 +115,9 @@ internal sealed record MachineFacts(int Index, string Name, JoinHost Host)
     public bool HasRuntime(string major) =>
         Runtimes.Any(line => line.StartsWith($"Microsoft.AspNetCore.App {major}.", StringComparison.Ordinal));
 
+    public bool IsNamed(string name) =>
+        new[] { Name, Address }.Contains(name, StringComparer.OrdinalIgnoreCase);
+
     public override string ToString() => Name;
 }
 

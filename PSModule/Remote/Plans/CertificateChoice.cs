@@ -23,16 +23,12 @@ internal sealed record CertificateChoice(IReadOnlyDictionary<string, Certificate
             !changes.ContainsKey(CertificateSettings.Store),
             "The setting cert-store cannot be used with -CertificateFile or -UseClusterKey.",
             KvErrorId.ParameterConflict);
-        Require.None(
-            from name in Inputs.Keys
-            where name != Others && !facts.Machines.Any(machine => IsNamed(machine, name))
-            select $"-CertificateFile names '{name}', but the sessions are {facts.Machines.Names()}.",
-            KvErrorId.ParameterConflict);
+        Require.Sessions(facts, "-CertificateFile", Inputs.Keys.Except([Others]));
     }
 
     /// <summary>Returns a machine's new certificate, or null.</summary>
     public CertificateInput? For(MachineFacts machine) => Inputs
-        .Where(input => input.Key == Others || IsNamed(machine, input.Key))
+        .Where(input => input.Key == Others || machine.IsNamed(input.Key))
         .OrderBy(input => input.Key == Others)
         .Select(input => input.Value)
         .FirstOrDefault();
@@ -56,7 +52,4 @@ internal sealed record CertificateChoice(IReadOnlyDictionary<string, Certificate
 
         return all;
     }
-
-    private static bool IsNamed(MachineFacts machine, string name) =>
-        new[] { machine.Name, machine.Address }.Contains(name, StringComparer.OrdinalIgnoreCase);
 }

@@ -20,11 +20,7 @@ internal sealed record PreferredLeaders(string[] Names)
             !changes.ContainsKey(Key),
             $"-PreferredLeader and the setting {Key} cannot be used together.",
             KvErrorId.ParameterConflict);
-        Require.None(
-            from name in Names
-            where !facts.Machines.Any(machine => IsNamed(machine, name))
-            select $"-PreferredLeader names '{name}', but the sessions are {facts.Machines.Names()}.",
-            KvErrorId.ParameterConflict);
+        Require.Sessions(facts, "-PreferredLeader", Names);
     }
 
     /// <summary>Adds a machine's priority to the changes that all machines get.</summary>
@@ -32,10 +28,7 @@ internal sealed record PreferredLeaders(string[] Names)
         IReadOnlyDictionary<string, string?> changes, MachineFacts machine)
     {
         var all = changes.ToDictionary(change => change.Key, change => change.Value);
-        all[Key] = Names.Any(name => IsNamed(machine, name)) ? "1" : null;
+        all[Key] = Names.Any(machine.IsNamed) ? "1" : null;
         return all;
     }
-
-    private static bool IsNamed(MachineFacts machine, string name) =>
-        new[] { machine.Name, machine.Address }.Contains(name, StringComparer.OrdinalIgnoreCase);
 }

@@ -44,6 +44,13 @@ internal static class Require
             + "quotes or #.",
         KvErrorId.ParameterConflict);
 
+    /// <summary>Each name that a parameter lists must be that of a machine with a session.</summary>
+    public static void Sessions(ClusterFacts facts, string parameter, IEnumerable<string> names) => None(
+        from name in names
+        where !facts.Machines.Any(machine => machine.IsNamed(name))
+        select $"{parameter} names '{name}', but the sessions are {facts.Machines.Names()}.",
+        KvErrorId.ParameterConflict);
+
     /// <summary>Programs that are missing or damaged have no release, and pass this check.</summary>
     public static void SupportedRelease(ClusterFacts facts) => None(
         from machine in facts.Machines
