@@ -43,11 +43,11 @@ internal sealed record Invocation(
 
     /// <summary>Fails with the given message unless the condition holds.</summary>
     /// <exception cref="CtlException">The condition does not hold.</exception>
-    public static void Require(bool condition, string message)
+    public static void Require(bool condition, string message, ExitCode code = ExitCode.BadArguments)
     {
         if (!condition)
         {
-            throw new CtlException(ExitCode.BadArguments, message);
+            throw new CtlException(code, message);
         }
     }
 }

@@ -44,18 +44,9 @@ internal sealed class DiffCommand : CtlCommand
                     Line(output, "+", after, Color.Green);
                 }
             },
-            Json = json => json.Array(changes, change => json.Object(() =>
-            {
-                if (change.Old is not null)
-                {
-                    json.Name("old").Message(change.Old);
-                }
-
-                if (change.New is not null)
-                {
-                    json.Name("new").Message(change.New);
-                }
-            })),
+            Json = json => json.Array(
+                changes,
+                change => json.Object(() => json.Optional("old", change.Old).Optional("new", change.New))),
         });
     }
 

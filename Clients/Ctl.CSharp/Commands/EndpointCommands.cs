@@ -114,10 +114,7 @@ internal sealed class EndpointHealthCommand(Flag<bool> cluster)
             Json = json => json.Array(checks, check => json.Object(() =>
             {
                 json.Name("endpoint").Value(check.Endpoint).Name("health").Value(check.Error.Length == 0).Name("took").Value(check.Took);
-                if (check.Error.Length > 0)
-                {
-                    json.Name("error").Value(check.Error);
-                }
+                json.Optional("error", check.Error.Length > 0 ? check.Error : null);
             })),
             Fields = fields =>
             {
@@ -197,6 +194,25 @@ internal sealed class EndpointHealthCommand(Flag<bool> cluster)
 internal sealed class EndpointStatusCommand(Flag<bool> cluster)
     : EndpointCommand("status", "Shows the version, size and Raft state of each member.", cluster)
 {
+    private static readonly Column[] Columns =
+    [
+        new("ID", status => $"{status.Header.MemberId:x}"),
+        new("version", status => status.Version),
+        new("storage version", status => status.StorageVersion, IsOnly36: true),
+        new("db size", status => GoSize.Show(status.DbSize)),
+        new("in use", status => GoSize.Show(status.DbSizeInUse), IsOnly36: true),
+        new("percentage not in use", status => $"{UnusedPercent(status)}%", IsOnly36: true),
+        new("quota", status => GoSize.Show(status.DbSizeQuota), IsOnly36: true),
+        new("is leader", status => Boolean(status.Leader == status.Header.MemberId)),
+        new("is learner", status => Boolean(status.IsLearner)),
+        new("raft term", status => $"{status.RaftTerm}"),
+        new("raft index", status => $"{status.RaftIndex}"),
+        new("raft applied index", status => $"{status.RaftAppliedIndex}"),
+        new("errors", status => string.Join(", ", status.Errors)),
+        new("downgrade target version", status => status.DowngradeInfo?.TargetVersion ?? "", IsOnly36: true),
+        new("downgrade enabled", status => Boolean(status.DowngradeInfo?.Enabled ?? false), IsOnly36: true),
+    ];
+
     public override async Task RunAsync(Invocation run)
     {
         var (found, failure) = await AskAsync(
@@ -219,7 +235,10 @@ internal sealed class EndpointStatusCommand(Flag<bool> cluster)
             }
         }
 
-        var table = run.Output.Is36 ? NewTable(found) : OldTable(found);
+        var columns = Array.FindAll(Columns, column => run.Output.Is36 || !column.IsOnly36);
+        var table = new Table(
+            ["endpoint", .. columns.Select(column => column.Heading)],
+            [.. found.Select(one => (string[])[one.Endpoint, .. columns.Select(c => c.Cell(one.Response))])]);
         run.Print(new Reply
         {
             Simple = table.WriteSimple,
@@ -231,18 +250,10 @@ internal sealed class EndpointStatusCommand(Flag<bool> cluster)
                 {
                     fields.Header(status.Header);
                     fields.Quoted("Version", status.Version);
-                    if (run.Output.Is36)
-                    {
-                        fields.Quoted("StorageVersion", status.StorageVersion);
-                    }
-
+                    fields.Only36?.Quoted("StorageVersion", status.StorageVersion);
                     fields.Field("DBSize", status.DbSize);
-                    if (run.Output.Is36)
-                    {
-                        fields.Field("DBSizeInUse", status.DbSizeInUse);
-                        fields.Field("DBSizeQuota", status.DbSizeQuota);
-                    }
-
+                    fields.Only36?.Field("DBSizeInUse", status.DbSizeInUse);
+                    fields.Only36?.Field("DBSizeQuota", status.DbSizeQuota);
                     fields.Field("Leader", status.Leader);
                     fields.Field("IsLearner", status.IsLearner);
                     fields.Field("RaftIndex", status.RaftIndex);
@@ -255,12 +266,9 @@ internal sealed class EndpointStatusCommand(Flag<bool> cluster)
                     fields.Field("RaftAppliedIndex", status.RaftAppliedIndex);
                     fields.Field("Errors", $"[{string.Join(' ', status.Errors)}]");
                     fields.Quoted("Endpoint", endpoint);
-                    if (run.Output.Is36)
-                    {
-                        fields.Quoted("DowngradeTargetVersion", status.DowngradeInfo?.TargetVersion ?? "");
-                        fields.Field("DowngradeEnabled", status.DowngradeInfo?.Enabled ?? false);
-                    }
-
+                    fields.Only36?.Quoted(
+                        "DowngradeTargetVersion", status.DowngradeInfo?.TargetVersion ?? "");
+                    fields.Only36?.Field("DowngradeEnabled", status.DowngradeInfo?.Enabled ?? false);
                     fields.Blank();
                 }
             },
@@ -271,33 +279,12 @@ internal sealed class EndpointStatusCommand(Flag<bool> cluster)
         }
     }
 
-    private static Table OldTable(List<(string Endpoint, StatusResponse Status)> found) => new(
-        ["endpoint", "ID", "version", "db size", "is leader", "is learner", "raft term", "raft index", "raft applied index", "errors"],
-        [.. found.Select(one => (string[])
-        [
-            one.Endpoint, $"{one.Status.Header.MemberId:x}", one.Status.Version, GoSize.Show(one.Status.DbSize), .. Raft(one.Status),
-        ])]);
-
-    private static Table NewTable(List<(string Endpoint, StatusResponse Status)> found) => new(
-        [
-            "endpoint", "ID", "version", "storage version", "db size", "in use", "percentage not in use", "quota", "is leader", "is learner",
-            "raft term", "raft index", "raft applied index", "errors", "downgrade target version", "downgrade enabled",
-        ],
-        [.. found.Select(one => (string[])
-        [
-            one.Endpoint, $"{one.Status.Header.MemberId:x}", one.Status.Version, one.Status.StorageVersion, GoSize.Show(one.Status.DbSize),
-            GoSize.Show(one.Status.DbSizeInUse), $"{(one.Status.DbSize == 0 ? 0 : 100 - (one.Status.DbSizeInUse * 100 / one.Status.DbSize))}%",
-            GoSize.Show(one.Status.DbSizeQuota), .. Raft(one.Status), one.Status.DowngradeInfo?.TargetVersion ?? "",
-            Boolean(one.Status.DowngradeInfo?.Enabled ?? false),
-        ])]);
-
-    private static string[] Raft(StatusResponse status) =>
-    [
-        Boolean(status.Leader == status.Header.MemberId), Boolean(status.IsLearner), $"{status.RaftTerm}", $"{status.RaftIndex}",
-        $"{status.RaftAppliedIndex}", string.Join(", ", status.Errors),
-    ];
+    private static long UnusedPercent(StatusResponse status) =>
+        status.DbSize == 0 ? 0 : 100 - (status.DbSizeInUse * 100 / status.DbSize);
 
     private static string Boolean(bool value) => value ? "true" : "false";
+
+    private sealed record Column(string Heading, Func<StatusResponse, string> Cell, bool IsOnly36 = false);
 }
 
 /// <summary><c>endpoint hashkv</c>: shows the hash of each member's keys, which must be equal.</summary>
@@ -337,11 +324,7 @@ internal sealed class EndpointHashCommand : EndpointCommand
                     fields.Header(hash.Header);
                     fields.Quoted("Endpoint", endpoint);
                     fields.Field("Hash", hash.Hash);
-                    if (run.Output.Is36)
-                    {
-                        fields.Field("HashRevision", hash.HashRevision);
-                    }
-
+                    fields.Only36?.Field("HashRevision", hash.HashRevision);
                     fields.Blank();
                 }
             },

@@ -1,4 +1,5 @@
 // The commands under "lease".
+using Google.Protobuf;
 using Kv.Ctl.CommandLine;
 using Kv.Ctl.Output;
 using Kv.Node.Protos;
@@ -13,16 +14,9 @@ internal sealed class LeaseGrantCommand() : CtlCommand("grant", "Creates a lease
         var seconds = CtlException.Parse(() => GoText.ParseInteger(run.Words[0]), why => $"bad TTL ({why})");
         using var connection = await run.ConnectAsync();
         var response = await LeaseId.ExplainAsync("grant", connection.WriteAsync(Rpc.LeaseGrant, new LeaseGrantRequest { TTL = seconds }));
-        run.Print(Reply.Of(
-            response, response.Header, output => output.Line($"lease {response.ID:x16} granted with TTL({response.TTL}s)"), fields =>
-            {
-                fields.Lease("ID", response.ID);
-                fields.Field("TTL", response.TTL);
-            }) with
-        {
-            Json = json => json.Object(() => json.Fields(response.Header)
-                .Name("ID").Value(response.ID).Name("TTL").Value(response.TTL).Name("Error").Value(response.Error)),
-        });
+        var line = $"lease {response.ID:x16} granted with TTL({response.TTL}s)";
+        run.Print(
+            LeaseId.ReplyOf(response, response.Header, response.ID, response.TTL, line, response.Error));
     }
 }
 
@@ -132,15 +126,8 @@ internal sealed class LeaseKeepAliveCommand : CtlCommand
                 return;
             }
 
-            run.Print(Reply.Of(
-                response, response.Header, output => output.Line($"lease {response.ID:x16} keepalived with TTL({response.TTL})"), fields =>
-                {
-                    fields.Lease("ID", response.ID);
-                    fields.Field("TTL", response.TTL);
-                }) with
-            {
-                Json = json => json.Object(() => json.Fields(response.Header).Name("ID").Value(response.ID).Name("TTL").Value(response.TTL)),
-            });
+            var line = $"lease {id:x16} keepalived with TTL({response.TTL})";
+            run.Print(LeaseId.ReplyOf(response, response.Header, id, response.TTL, line));
             if (run.Get(_once))
             {
                 return;
@@ -153,6 +140,19 @@ internal sealed class LeaseKeepAliveCommand : CtlCommand
 
 internal static class LeaseId
 {
+    /// <summary>Creates the reply for a lease that was granted or renewed.</summary>
+    public static Reply ReplyOf(
+        IMessage response, ResponseHeader header, long id, long seconds, string line, string? error = null) =>
+        Reply.Of(response, header, output => output.Line(line), fields =>
+        {
+            fields.Lease("ID", id);
+            fields.Field("TTL", seconds);
+        }) with
+        {
+            Json = json => json.Object(() => json.Fields(header)
+                .Name("ID").Value(id).Name("TTL").Value(seconds).Optional("Error", error)),
+        };
+
     /// <summary>Reports a failed call in etcdctl's words.</summary>
     public static async Task<T> ExplainAsync<T>(string verb, Task<T> call)
     {

@@ -35,13 +35,8 @@ internal sealed class AlarmCommand(string name) : CtlCommand(name, name == "list
             response = cleared;
         }
 
-        run.Print(Reply.Of(response, header, output =>
-        {
-            foreach (var alarm in response.Alarms)
-            {
-                output.Line($"memberID:{alarm.MemberID} alarm:{Text(alarm.Alarm)} ");
-            }
-        }, fields =>
+        var lines = response.Alarms.Select(alarm => $"memberID:{alarm.MemberID} alarm:{Text(alarm.Alarm)} ");
+        run.Print(Reply.Of(response, header, output => output.Lines(lines), fields =>
         {
             foreach (var alarm in response.Alarms)
             {

@@ -39,16 +39,8 @@ internal sealed class MemberListCommand : CtlCommand
             {
                 fields.Id("ID", member.ID);
                 fields.Quoted("Name", member.Name);
-                foreach (var url in member.PeerURLs)
-                {
-                    fields.Quoted("PeerURL", url);
-                }
-
-                foreach (var url in member.ClientURLs)
-                {
-                    fields.Quoted("ClientURL", url);
-                }
-
+                fields.Quoted("PeerURL", member.PeerURLs);
+                fields.Quoted("ClientURL", member.ClientURLs);
                 fields.Field("IsLearner", member.IsLearner);
                 fields.Blank();
             }

@@ -1,4 +1,6 @@
+using System.Globalization;
 using System.Net;
+using System.Text.Json.Nodes;
 using Kv.Ctl.Connecting;
 using Kv.Node.Options;
 
@@ -26,7 +28,7 @@ internal static class RevisionTimes
             var (status, body) = await http.GetAsync(endpoint, $"/kv/revision?at={time.ToUnixTimeMilliseconds()}");
             if (status == HttpStatusCode.OK)
             {
-                return HttpApi.Number(body, "revision");
+                return long.Parse($"{JsonNode.Parse(body)!["revision"]}", CultureInfo.InvariantCulture);
             }
 
             failure = status == HttpStatusCode.NotFound

@@ -29,10 +29,7 @@ internal sealed class SnapshotStatusCommand() : CtlCommand("status", "Shows a su
             Json = output => output.Object(() =>
             {
                 output.Name("hash").Value(hash).Name("revision").Value(revision).Name("totalKey").Value(keys).Name("totalSize").Value(size);
-                if (run.Output.Is36)
-                {
-                    output.Name("version").Value(version);
-                }
+                output.Optional("version", run.Output.Is36 ? version : null);
             }),
             Fields = fields =>
             {
@@ -40,10 +37,7 @@ internal sealed class SnapshotStatusCommand() : CtlCommand("status", "Shows a su
                 fields.Field("Revision", revision);
                 fields.Field("Keys", keys);
                 fields.Field("Size", size);
-                if (run.Output.Is36)
-                {
-                    fields.Field("Version", version);
-                }
+                fields.Only36?.Field("Version", version);
             },
         });
     }

@@ -77,11 +77,7 @@ internal sealed class TransactionCommand : CtlCommand
     private static RequestOp Operation(Invocation run, string line)
     {
         var words = TypedLine.Split(line);
-        if (words.Length < 2)
-        {
-            throw new CtlException(ExitCode.InvalidInput, $"invalid txn compare request: {line}");
-        }
-
+        Invocation.Require(words.Length >= 2, $"invalid txn compare request: {line}", ExitCode.InvalidInput);
         var global = new GlobalFlags();
         var root = CommandTree.Create(global, words[..1]);
         try

@@ -32,11 +32,4 @@ internal sealed class HttpApi(ClientSettings settings)
             throw new CtlException(ExitCode.Error, $"{endpoint.Text}: {problem.GetBaseException().Message}", problem);
         }
     }
-
-    /// <summary>Reads a number, which may be in quotes, from an object in JSON.</summary>
-    public static long Number(string body, string name)
-    {
-        using var json = JsonDocument.Parse(body);
-        return long.Parse(json.RootElement.GetProperty(name).ToString(), CultureInfo.InvariantCulture);
-    }
 }

@@ -57,6 +57,9 @@ internal sealed class GoJson
         return this;
     }
 
+    /// <summary>Writes a field, unless its value is null.</summary>
+    public GoJson Optional(string name, object? value) => value is null ? this : Name(name).Value(value);
+
     public GoJson Value(object? value) => value switch
     {
         null => Raw("null"),

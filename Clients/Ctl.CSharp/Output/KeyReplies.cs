@@ -7,11 +7,7 @@ internal static class KeyReplies
     public static Reply Of(RangeResponse response, bool hasKeys = true) => Reply.Of(
         response, response.Header, output => Pairs(output, response.Kvs, hasKeys), fields =>
         {
-            foreach (var pair in response.Kvs)
-            {
-                fields.Pair("", pair);
-            }
-
+            fields.Pairs("", response.Kvs);
             fields.Field("More", response.More);
             fields.Field("Count", response.Count);
         });
@@ -21,13 +17,7 @@ internal static class KeyReplies
         {
             output.Line("OK", Color.Green);
             Pairs(output, response.PrevKv is null ? [] : [response.PrevKv]);
-        }, fields =>
-        {
-            if (response.PrevKv is not null)
-            {
-                fields.Pair("Prev", response.PrevKv);
-            }
-        });
+        }, fields => fields.Pairs("Prev", response.PrevKv));
 
     public static Reply Of(DeleteRangeResponse response) => Reply.Of(
         response, response.Header, output =>
@@ -37,10 +27,7 @@ internal static class KeyReplies
         }, fields =>
         {
             fields.Field("Deleted", response.Deleted);
-            foreach (var pair in response.PrevKvs)
-            {
-                fields.Pair("Prev", pair);
-            }
+            fields.Pairs("Prev", response.PrevKvs);
         });
 
     public static Reply Of(TxnResponse response)

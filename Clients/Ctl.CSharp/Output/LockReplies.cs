@@ -34,18 +34,12 @@ internal static class LockReplies
         void WriteFields(GoJson json, LockEntry entry)
         {
             var note = entry.Note;
-            (string Name, object? Value)[] fields =
-            [
-                ("state", StateOf(entry)), ("key", ByteString.CopyFrom(entry.Key)),
-                ("create_revision", entry.CreateRevision), ("lease", entry.Lease),
-                ("client", state.IsClaim(entry) ? ClientOf(entry) : null), ("owner", note?.Owner),
-                ("user", note?.User), ("machine", note?.Machine), ("process", note?.Process),
-                ("reason", note?.Reason), ("since", Since(entry)),
-            ];
-            foreach (var (name, value) in fields.Where(field => field.Value is not null))
-            {
-                json.Name(name).Value(value);
-            }
+            json.Name("state").Value(StateOf(entry)).Name("key").Value(ByteString.CopyFrom(entry.Key))
+                .Name("create_revision").Value(entry.CreateRevision).Name("lease").Value(entry.Lease)
+                .Optional("client", state.IsClaim(entry) ? ClientOf(entry) : null)
+                .Optional("owner", note?.Owner).Optional("user", note?.User)
+                .Optional("machine", note?.Machine).Optional("process", note?.Process)
+                .Optional("reason", note?.Reason).Optional("since", Since(entry));
         }
     }
 

@@ -28,12 +28,8 @@ internal static class WatchReply
             foreach (var change in response.Events)
             {
                 fields.Field("Type", TypeOf(change));
-                if (change.PrevKv is not null)
-                {
-                    fields.Pair("Prev", change.PrevKv);
-                }
-
-                fields.Pair("", change.Kv);
+                fields.Pairs("Prev", change.PrevKv);
+                fields.Pairs("", change.Kv);
             }
         },
         Protobuf = output => output.Write(

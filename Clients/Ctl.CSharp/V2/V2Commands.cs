@@ -14,6 +14,9 @@ internal sealed record V2Run(ParseResult Parsed, string[] Words, V2Client Client
     public string Word(int index, string missing) => index < Words.Length ? Words[index] : throw Fail(missing);
 
     public static CtlException Fail(string message) => new(ExitCode.Error, message);
+
+    public static void Require(bool condition, string message) =>
+        Invocation.Require(condition, message, ExitCode.Error);
 }
 
 internal sealed class V2Command : LeafCommand

@@ -138,11 +138,7 @@ internal static class V2Keys
 
     private static async Task RunForChangesAsync(V2Run run)
     {
-        if (run.Words.Length < 2)
-        {
-            throw V2Run.Fail("key and command to exec required");
-        }
-
+        V2Run.Require(run.Words.Length >= 2, "key and command to exec required");
         await foreach (var response in ChangesAsync(run, run.Words[0]))
         {
             var node = response["node"]!;
@@ -234,11 +230,7 @@ internal static class V2Keys
         json.Object(() =>
         {
             json.Name("key").Value((string?)node["key"] ?? "");
-            if (node["dir"] is not null)
-            {
-                json.Name("dir").Value(true);
-            }
-
+            json.Optional("dir", node["dir"] is null ? null : true);
             json.Name("value").Value((string?)node["value"] ?? "");
             json.Name("nodes");
             if (node["nodes"] is JsonArray below)

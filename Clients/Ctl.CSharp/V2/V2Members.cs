@@ -39,11 +39,7 @@ internal static class V2Members
 
     private static async Task AddAsync(V2Run run)
     {
-        if (run.Words.Length != 2)
-        {
-            throw V2Run.Fail("Provide a name and a single member peerURL");
-        }
-
+        V2Run.Require(run.Words.Length == 2, "Provide a name and a single member peerURL");
         var (name, url) = (run.Words[0], run.Words[1]);
         var added = await run.Client.SendAsync(HttpMethod.Post, Path, V2Client.Json(new JsonObject { ["peerURLs"] = new JsonArray(url) }));
         var id = $"{added!["id"]}";
@@ -73,11 +69,10 @@ internal static class V2Members
 
     private static async Task UpdateAsync(V2Run run)
     {
-        if (run.Words.Length != 2)
-        {
-            throw V2Run.Fail("Provide an ID and a list of comma separated peerURL (0xabcd http://example.com,http://example1.com)");
-        }
-
+        V2Run.Require(
+            run.Words.Length == 2,
+            "Provide an ID and a list of comma separated peerURL "
+                + "(0xabcd http://example.com,http://example1.com)");
         var urls = new JsonArray([.. run.Words[1].Split(',').Select(url => (JsonNode)url)]);
         await run.Client.SendAsync(HttpMethod.Put, $"{Path}/{run.Words[0]}", V2Client.Json(new JsonObject { ["peerURLs"] = urls }));
         run.Output.Line($"Updated member with ID {run.Words[0]} in cluster");

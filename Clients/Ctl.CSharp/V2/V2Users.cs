@@ -53,11 +53,7 @@ internal static class V2Users
         Connector.RequirePrivate(run.Client.Settings);
         var parts = Name(run, "Please provide a username").Split(':', 2);
         var user = parts[0];
-        if (await FindAsync(run, "users", user) is not null)
-        {
-            throw V2Run.Fail($"User {user} already exists");
-        }
-
+        await RequireNewAsync(run, "users", user, $"User {user} already exists");
         var password = parts.Length == 2 ? parts[1] : Secret.Read("New password: ");
         await PutAsync(run, "users", user, new JsonObject { ["user"] = user, ["password"] = password });
         run.Output.Line($"User {user} created");
@@ -102,11 +98,7 @@ internal static class V2Users
     private static async Task AddRoleAsync(V2Run run)
     {
         var role = Name(run, "Please provide a role name");
-        if (await FindAsync(run, "roles", role) is not null)
-        {
-            throw V2Run.Fail($"Role {role} already exists");
-        }
-
+        await RequireNewAsync(run, "roles", role, $"Role {role} already exists");
         await PutAsync(run, "roles", role, new JsonObject { ["role"] = role });
         run.Output.Line($"Role {role} created");
     }
@@ -127,11 +119,9 @@ internal static class V2Users
     {
         var path = run.Get<string>("--path") is { Length: > 0 } given ? given : throw V2Run.Fail("No path specified; please use `--path`");
         var (reads, writes, both) = (run.Get<bool>("--read"), run.Get<bool>("--write"), run.Get<bool>("--readwrite") || run.Get<bool>("--rw"));
-        if ((reads ? 1 : 0) + (writes ? 1 : 0) + (both ? 1 : 0) != 1)
-        {
-            throw V2Run.Fail("Please specify exactly one of --read, --write or --readwrite");
-        }
-
+        V2Run.Require(
+            new[] { reads, writes, both }.Count(isGiven => isGiven) == 1,
+            "Please specify exactly one of --read, --write or --readwrite");
         var role = Name(run, "Please provide a role name");
         await PutAsync(run, "roles", role, new JsonObject
         {
@@ -146,15 +136,16 @@ internal static class V2Users
     private static Task<JsonNode?> PutAsync(V2Run run, string kind, string name, JsonObject body) =>
         run.Client.SendAsync(HttpMethod.Put, $"{Path}/{kind}/{name}", V2Client.Json(body));
 
-    private static async Task<JsonNode?> FindAsync(V2Run run, string kind, string name)
+    private static async Task RequireNewAsync(V2Run run, string kind, string name, string exists)
     {
         try
         {
-            return (await run.Client.SendAsync(HttpMethod.Get, $"{Path}/{kind}/{name}"));
+            var found = await run.Client.SendAsync(HttpMethod.Get, $"{Path}/{kind}/{name}");
+            V2Run.Require(found is null, exists);
         }
         catch (V2Exception problem) when (problem.Status == HttpStatusCode.NotFound)
         {
-            return null;
+            // The name is free.
         }
     }
 
