@@ -5,28 +5,21 @@ namespace Kv.Client.Transport;
 
 /// <summary>The traces and metrics of applications. They contain no keys, values or names of locks. Tags
 /// follow OpenTelemetry's conventions for databases.</summary>
-internal sealed class Telemetry
+internal sealed class Telemetry(ActivitySource source, Meter meter)
 {
-    private readonly ActivitySource _source;
-    private readonly Histogram<double> _calls;
-    private readonly Histogram<double> _waits;
-    private readonly Counter<long> _memberFailures;
-    private readonly Counter<long> _lostLeases;
+    private readonly Histogram<double> _calls = meter.CreateHistogram(
+        "db.client.operation.duration", "s", "The duration of a call, including its retries.", null,
+        Buckets(0.001, 0.005, 0.01, 0.05, 0.1, 0.5, 1, 5, 10));
 
-    private Telemetry(ActivitySource source, Meter meter)
-    {
-        _source = source;
-        _calls = meter.CreateHistogram(
-            "db.client.operation.duration", "s", "The duration of a call, including its retries.", null,
-            Buckets(0.001, 0.005, 0.01, 0.05, 0.1, 0.5, 1, 5, 10));
-        _waits = meter.CreateHistogram(
-            "kv.client.lock.wait.duration", "s", "The duration of a wait for a lock or an election.", null,
-            Buckets(0.01, 0.1, 1, 10, 60, 600, 3600));
-        _memberFailures = meter.CreateCounter<long>(
-            "kv.client.member.failures", "{failure}", "The number of times that the member in use failed.");
-        _lostLeases = meter.CreateCounter<long>(
-            "kv.client.leases.lost", "{lease}", "The number of lost leases, locks and leaderships.");
-    }
+    private readonly Histogram<double> _waits = meter.CreateHistogram(
+        "kv.client.lock.wait.duration", "s", "The duration of a wait for a lock or an election.", null,
+        Buckets(0.01, 0.1, 1, 10, 60, 600, 3600));
+
+    private readonly Counter<long> _memberFailures = meter.CreateCounter<long>(
+        "kv.client.member.failures", "{failure}", "The number of times that the member in use failed.");
+
+    private readonly Counter<long> _lostLeases = meter.CreateCounter<long>(
+        "kv.client.leases.lost", "{lease}", "The number of lost leases, locks and leaderships.");
 
     public static Telemetry Shared { get; } =
         new(new(KvClient.ActivitySourceName, Version), new(KvClient.MeterName, Version));
@@ -36,7 +29,7 @@ internal sealed class Telemetry
     /// <summary>Runs a call with all its retries.</summary>
     public Task<T> CallAsync<T>(
         string operation, bool isBackground, Connection connection, Func<Task<T>> call) =>
-        _calls.Enabled || _source.HasListeners()
+        _calls.Enabled || source.HasListeners()
             ? RecordAsync(operation, isBackground ? null : ActivityKind.Client, _calls, connection, call)
             : call();
 
@@ -63,7 +56,7 @@ internal sealed class Telemetry
         string operation, ActivityKind? kind, Histogram<double> durations, Connection connection,
         Func<Task<T>> call)
     {
-        using var activity = kind is null ? null : _source.StartActivity(operation, kind.Value);
+        using var activity = kind is null ? null : source.StartActivity(operation, kind.Value);
         var begun = Stopwatch.GetTimestamp();
         string? error = null;
         Grpc.Core.StatusCode? code = null;
