@@ -150,7 +150,8 @@ public sealed partial class Sandbox : IAsyncLifetime, IDisposable
                 + "[runspacefactory]::CreateRunspace([Management.Automation.Runspaces.NamedPipeConnectionInfo]::new('unused')), 'test', $null)",
             nameof(KvConnection) => "Get-KvConnection -Default",
             nameof(KvNode) => "$nodes",
-            nameof(KvRow) => "Get-KvKey x",
+            nameof(KvRow) or nameof(KvKey) => "Get-KvKey x",
+            nameof(KvChangeSet) => "(Get-KvChange x)[0]",
             nameof(KvOperation) => "New-KvOperation Get x",
             nameof(KvMember) => "Get-KvMember",
             nameof(KvLock) => "Lock-KvResource x",
@@ -185,6 +186,8 @@ public sealed partial class Sandbox : IAsyncLifetime, IDisposable
             || request.Body.Contains(LockKey, StringComparison.Ordinal) =>
             Reply($$""" "kvs":[{{LockRow}}],"count":"1" """),
         "/v3/kv/range" => Reply($$""" "kvs":[{{Row}}],"count":"1" """),
+        "/v3/changes/list" when !request.Body.Contains("\"3\"", StringComparison.Ordinal) =>
+            Reply($$""" "changes":[{"revision":"4","events":[{"kv":{{Row}} }] }] """),
         "/v3/lease/grant" => Reply(""" "ID":"1","TTL":"600" """),
         "/v3/kv/txn" when request.Body.Contains(LockKey, StringComparison.Ordinal) =>
             Reply($""" "responses":[{LockRead},{LockRead}] """),
