@@ -28,6 +28,10 @@ const account = document.querySelector('.account');
 const content = document.querySelector('main');
 const silence = make('div', { class: 'silence', role: 'alert', hidden: true });
 
+/** Stores when the tab left a page with a login. */
+const leftKey = 'kv-left';
+const clockErrorMs = 1_000;
+
 const schemeKey = 'kv-scheme';
 const darkScheme = matchMedia('(prefers-color-scheme: dark)');
 
@@ -215,9 +219,13 @@ async function leave() {
     await ending;
     reportEnd('You have signed out.', '');
   } catch (error) {
-    reportEnd(`This tab has signed out, but the cluster has not confirmed it (${error.message}). `
-      + 'A copy of the tab may work until its login expires or your password changes.');
+    reportUnconfirmed(error);
   }
+}
+
+function reportUnconfirmed(error) {
+  reportEnd(`This tab has signed out, but the cluster has not confirmed it (${error.message}). `
+    + 'A copy of the tab may work until its login expires or your password changes.');
 }
 
 function reportEnd(reason, grade = 'warn') {
@@ -228,14 +236,27 @@ function reportEnd(reason, grade = 'warn') {
 
 /**
  * Each member's console has its own login, and the browser keeps it when the user leaves for another address.
- * Back must not restore that login, because the user may have signed out on another member since.
+ * Only a reload may continue that login, because the user may have signed out on another member since.
+ * A page cannot distinguish leaving from a reload while it closes, so the login ends on return.
  */
-function forgetLeftLogin() {
-  if (user() !== null) {
-    lastUser = user();
-    forgetLogin();
-    reportEnd('Your session has ended, because you left the console.');
+function endLeftLogin(mayContinue) {
+  const leftAt = sessionStorage.getItem(leftKey);
+  sessionStorage.removeItem(leftKey);
+  // A reload starts before the old page closes, unless it reloads the browser's error page.
+  const isDirect = leftAt === null || performance.timeOrigin < Number(leftAt) + clockErrorMs;
+  if (user() === null || (mayContinue && isDirect)) {
+    return;
   }
+
+  lastUser = user();
+  if (leftAt === null) {
+    // This is a copy of an open tab, which still uses the token.
+    forgetLogin();
+    return;
+  }
+
+  reportEnd('Your session has ended, because you left the console.');
+  signOut().catch(reportUnconfirmed);
 }
 
 /** Creates the form to sign in. onend() is called afterwards. */
@@ -370,9 +391,10 @@ addEventListener('hashchange', event => {
   content.focus({ preventScroll: true });
   scrollTo(0, 0);
 });
+addEventListener('pagehide', () => user() !== null && sessionStorage.setItem(leftKey, Date.now()));
 addEventListener('pageshow', ({ persisted }) => {
   if (persisted && user() !== null) {
-    forgetLeftLogin();
+    endLeftLogin(false);
     route();
   }
 });
@@ -427,11 +449,8 @@ addShortcuts({
     location.hash = `#/${name}`;
   }]])),
 });
-// A tab that the browser has unloaded to save memory also returns through the history.
-if (performance.getEntriesByType('navigation')[0]?.type === 'back_forward' && !document.wasDiscarded) {
-  forgetLeftLogin();
-}
-
+// A tab that the browser has unloaded to save memory has not left the console.
+endLeftLogin(performance.getEntriesByType('navigation')[0]?.type === 'reload' || document.wasDiscarded);
 applyScheme();
 start();
 watchCluster();

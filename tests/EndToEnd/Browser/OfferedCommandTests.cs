@@ -337,8 +337,9 @@ public sealed class OfferedCommandTests : IAsyncLifetime, IDisposable
 
     private async Task OpenAsync(string address)
     {
-        await _page.GotoAsync("about:blank");
-        await _page.GotoAsync($"{Url}/console/#/{address}");
+        // Leaving the console would end the login.
+        await _page.EvaluateAsync("address => history.replaceState(null, '', `#/${address}`)", address);
+        await _page.ReloadAsync();
     }
 
     private Task ClickAsync(string name) =>

@@ -82,21 +82,43 @@ public sealed class SignOutTests(Team team) : IClassFixture<Team>
         }
     }
 
-    [Fact]
-    public Task Back_does_not_return_to_the_login_of_another_member() => team.VisitAsync(
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public Task A_login_that_the_tab_has_left_ends_on_return(bool usesBack) => team.VisitAsync(
         "root",
         0,
         "overview",
         async page =>
         {
+            using var api = team.Connect(2, await TokenAsync(page));
             await page.GotoAsync($"{team.Cluster.Nodes[1].ClientUrl}/console/");
             await Team.SignInAsync(page, "root");
             await page.GetByRole(AriaRole.Button, new() { Name = "Sign out" }).ClickAsync();
-            await page.GoBackAsync();
+            await (usesBack
+                ? page.GoBackAsync()
+                : page.GotoAsync($"{team.Cluster.Nodes[0].ClientUrl}/console/"));
             await Expect(page.Locator(".sign-in")).ToContainTextAsync("because you left the console");
             Assert.Equal(0, await page.EvaluateAsync<int>("sessionStorage.length"));
+            await Eventually.Holds(
+                async () => (await api.PostAsync("/v3/kv/put", Put)).Status == HttpStatusCode.Unauthorized,
+                "the end of the token");
         },
         Refusal);
+
+    [Fact]
+    public Task A_reload_and_a_copy_of_the_tab_do_not_end_the_login() =>
+        team.VisitAsync("root", 0, "overview", async page =>
+        {
+            await page.ReloadAsync();
+            await Expect(page.GetByRole(AriaRole.Button, new() { Name = "Sign out" })).ToBeVisibleAsync();
+            var copy = await page.RunAndWaitForPopupAsync(() => page.EvaluateAsync("void open(location)"));
+            await Expect(copy.Locator(".sign-in")).ToBeVisibleAsync();
+
+            await team.WhenAppliedAsync();
+            using var api = team.Connect(0, await TokenAsync(page));
+            Assert.Equal(HttpStatusCode.OK, (await api.PostAsync("/v3/kv/put", Put)).Status);
+        });
 
     /// <summary>Returns the storage that a copy of the tab would still have.</summary>
     internal static async Task<string> SignOutAsync(IPage page)
