@@ -18,6 +18,15 @@ export const unavailable = 14;
 /** How long to wait for a response, which the node itself gives up after about seven seconds. */
 const patienceMs = 12_000;
 
+/** The refusal of a signed token after any change to users or roles. */
+export const outdatedToken = 'etcdserver: revision of auth store is old';
+
+/** Maximum repetitions of one request, because further changes can outdate each new token. */
+const renewalsMax = 3;
+
+/** { name, password, renewal }, to replace an outdated token. Never store it: it must end with the page. */
+let credentials = null;
+
 /** An error returned by the node, with its gRPC code. */
 export class ApiError extends Error {
   constructor(code, message) {
@@ -48,12 +57,34 @@ export async function signIn(name, password) {
   const { token } = await call('/v3/auth/authenticate', { name, password });
   sessionStorage.setItem(tokenKey, token);
   sessionStorage.setItem(userKey, name);
+  credentials = { name, password, renewal: null };
+}
+
+/** Replaces an outdated token, once for all requests. Throws during an outage. */
+async function renew(held) {
+  const { name, password } = held;
+  try {
+    const body = JSON.stringify({ name, password });
+    const request = { method: 'POST', body, headers: { 'Content-Type': 'application/json' } };
+    const { token } = await exchange('/v3/auth/authenticate', request, null);
+    // The user may have signed out since.
+    held === credentials ? sessionStorage.setItem(tokenKey, token) : await endToken(token);
+  } catch (error) {
+    if (error.code === unavailable) {
+      throw new ApiError(unavailable, 'the login could not be renewed');
+    }
+
+    // The password has changed. Further attempts would count as failed logins.
+    credentials = held === credentials ? null : credentials;
+  } finally {
+    held.renewal = null;
+  }
 }
 
 /** Signs in with Kerberos. The browser sends a ticket when the node asks for one, if its policy allows that. */
 export async function signInWithDomain(name) {
   forgetLogin();
-  const login = await send(name ? `kv/kerberos?user=${encodeURIComponent(name)}` : 'kv/kerberos', { method: 'POST' }, patienceMs, false);
+  const login = await exchange(name ? `kv/kerberos?user=${encodeURIComponent(name)}` : 'kv/kerberos', { method: 'POST' }, null);
   sessionStorage.setItem(tokenKey, login.token);
   sessionStorage.setItem(userKey, login.user);
   sessionStorage.setItem(principalKey, login.principal);
@@ -65,12 +96,16 @@ export function principal() {
 }
 
 /** Ends the login on all members. This tab forgets the token at once, even if the request then fails. */
-export async function signOut() {
-  const headers = { Authorization: sessionStorage.getItem(tokenKey) };
+export function signOut() {
+  const token = sessionStorage.getItem(tokenKey);
   forgetLogin();
+  return endToken(token);
+}
+
+async function endToken(token) {
   try {
     // With keepalive, the request also completes if the user closes the tab.
-    await send('console/api/signout', { method: 'POST', headers, keepalive: true }, patienceMs, false);
+    await exchange('console/api/signout', { method: 'POST', keepalive: true }, token);
   } catch (error) {
     if (!endsLogin(error)) {
       throw error;
@@ -79,6 +114,7 @@ export async function signOut() {
 }
 
 export function forgetLogin() {
+  credentials = null;
   sessionStorage.removeItem(principalKey);
   sessionStorage.removeItem(tokenKey);
   sessionStorage.removeItem(userKey);
@@ -126,7 +162,11 @@ export function stream(path, requests, onMessage, signal) {
       if (message.error) {
         socket.onclose = null;
         socket.close();
-        reject(refusal(message.error, token));
+        const refused = errorOf(message.error);
+        // A live view reads again after an outage, and that request renews the token.
+        reject(credentials && refused.message === outdatedToken
+          ? new ApiError(unavailable, 'users or roles have changed')
+          : refusal(refused, token));
       } else if (!signal.aborted) {
         onMessage(message.result);
       }
@@ -134,8 +174,27 @@ export function stream(path, requests, onMessage, signal) {
   });
 }
 
-async function send(path, request, patience = patienceMs, mayEndSession = true) {
-  const token = sessionStorage.getItem(tokenKey);
+/** Sends a request with the login. A request with an outdated token has no effect, so it can be repeated. */
+async function send(path, request, patience) {
+  const held = credentials;
+  for (let renewals = 0; ; renewals++) {
+    const token = sessionStorage.getItem(tokenKey);
+    try {
+      return await exchange(path, request, token, patience);
+    } catch (error) {
+      const mayRepeat = () => held && held === credentials && error.message === outdatedToken && renewals < renewalsMax;
+      if (mayRepeat() && token === sessionStorage.getItem(tokenKey)) {
+        await (held.renewal ??= renew(held));
+      }
+
+      if (!mayRepeat()) {
+        throw refusal(error, token);
+      }
+    }
+  }
+}
+
+async function exchange(path, request, token, patience = patienceMs) {
   const headers = { ...request.headers, ...(token === null ? {} : { Authorization: token }) };
   const limit = AbortSignal.timeout(patience);
   const signal = request.signal ? AbortSignal.any([request.signal, limit]) : limit;
@@ -160,14 +219,17 @@ async function send(path, request, patience = patienceMs, mayEndSession = true) 
   }
 
   if (!response.ok) {
-    throw mayEndSession ? refusal(answer, token) : new ApiError(answer.code, answer.message);
+    throw errorOf(answer);
   }
 
   return answer;
 }
 
-function refusal({ code, grpc_code: grpcCode, message, error }, token) {
-  const refused = new ApiError(code ?? grpcCode ?? 2, message ?? error);
+function errorOf({ code, grpc_code: grpcCode, message, error }) {
+  return new ApiError(code ?? grpcCode ?? 2, message ?? error);
+}
+
+function refusal(refused, token) {
   // Ignore late responses to requests from before the user signed out or signed in again.
   if (endsLogin(refused) && token === sessionStorage.getItem(tokenKey)) {
     const detail = { name: user(), hadDomainLogin: principal() !== null, reason: refused.message };
@@ -178,9 +240,9 @@ function refusal({ code, grpc_code: grpcCode, message, error }, token) {
   return refused;
 }
 
-function endsLogin({ code, message }) {
+export function endsLogin({ code, message }) {
   // The node returns the first error to anonymous callers if authentication has just been enabled.
-  const messages = ['etcdserver: user name is empty', 'etcdserver: revision of auth store is old'];
+  const messages = ['etcdserver: user name is empty', outdatedToken];
   return code === unauthenticated || messages.includes(message);
 }
 

@@ -1,8 +1,8 @@
 // The frame around all pages: selects the page for the URL, shows the state of the cluster, and handles sign-in.
 
 import {
-  ApiError, forgetLogin, loadSettings, mayWrite, permissionDenied, principal, settings, signIn,
-  signInWithDomain, signOut, unauthenticated, unavailable, user,
+  ApiError, forgetLogin, loadSettings, mayWrite, outdatedToken, permissionDenied, principal, settings,
+  signIn, signInWithDomain, signOut, unauthenticated, unavailable, user,
 } from './api.js';
 import { cluster, isSlow, otherConsoles, ownName, watchCluster } from './cluster.js';
 import { fill, hasUnsaved, make, mayDiscard, openDialog } from './dom.js';
@@ -343,8 +343,9 @@ function explainEnd(message) {
     return 'Your session has ended, because you have signed out in another tab.';
   }
 
-  return message.includes('revision of auth store is old')
-    ? 'Your session has ended, because users or roles have changed.'
+  return message === outdatedToken
+    ? 'Your session has ended, because users or roles have changed. This cluster uses signed tokens, '
+      + 'and every such change ends them.'
     : 'Your session has ended: it has expired, the member has restarted, or your account has changed.';
 }
 

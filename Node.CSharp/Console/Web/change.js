@@ -1,6 +1,6 @@
 // Confirms and runs changes. A dialog first describes the change, and shows the equivalent commands.
 
-import { ApiError, permissionDenied, unavailable, user } from './api.js';
+import { ApiError, endsLogin, permissionDenied, unavailable, user } from './api.js';
 import { fromText } from './bytes.js';
 import { connected, powershellText } from './commands.js';
 import { copyButton, fill, make, notify, openDialog, setText } from './dom.js';
@@ -172,6 +172,8 @@ export function proposeChange(title, change, signal) {
         conflict = error instanceof ConflictError ? error : null;
         failure = conflict ? null : explain(error);
         describe();
+      } else if (endsLogin(error)) {
+        notify(`${title}: not done, because your session has ended.`, false, 'warn');
       } else if (error.name !== 'AbortError') {
         notify(`${title}: ${explain(error)}`, true);
       }
@@ -185,8 +187,19 @@ function withOutcome(error) {
   return isOpen ? new UnknownOutcome(error.message, 'Check the result before you repeat it.') : error;
 }
 
+/** Shows an error as a notice, unless the user has left the page. The sign-in page explains an ended login. */
+export function notifyFailure(error, signal, prefix = '') {
+  if (!signal.aborted && !endsLogin(error)) {
+    notify(prefix + explain(error), true);
+  }
+}
+
 /** Returns a user-friendly message for an error. */
 export function explain(error) {
+  if (endsLogin(error)) {
+    return 'Your session has ended. Sign in, and then try again.';
+  }
+
   return error instanceof ApiError && error.code === permissionDenied
     ? `${user() ?? 'You'} does not have permission to do this.`
     : error.message;

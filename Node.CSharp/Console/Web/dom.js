@@ -80,8 +80,8 @@ export function emptyState(text, ...actions) {
 }
 
 /** Shows a temporary notification. Errors remain until the user closes them. */
-export function notify(text, isError = false) {
-  const notice = make('div', { class: isError ? 'notice bad' : 'notice good' },
+export function notify(text, isError = false, grade = isError ? 'bad' : 'good') {
+  const notice = make('div', { class: `notice ${grade}` },
     make('span', null, text),
     make('button', { class: 'plain', 'aria-label': 'Close', onclick: () => notice.remove() }, '×'));
   document.querySelector('.notices').append(notice);

@@ -1,6 +1,7 @@
 // Selects a revision of the history, with a slider or by its time.
 
 import { get } from './api.js';
+import { notifyFailure } from './change.js';
 import { make, notify, setText } from './dom.js';
 
 /** Delay after the last movement of the slider before loading. */
@@ -64,7 +65,7 @@ export function makeMoment(name, onmove, signal) {
       }
     } catch (error) {
       if (!signal.aborted) {
-        notify(`Revision at that time: ${error.message}.`, true);
+        notifyFailure(error, signal, 'Revision at that time: ');
       }
     }
   }

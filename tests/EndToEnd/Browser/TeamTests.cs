@@ -164,12 +164,72 @@ public sealed class TeamTests(Team team) : IClassFixture<Team>
             "keys",
             async page =>
             {
-                await team.CallAsync("auth/user/changepw", new { name = "anna", password = "secret" });
+                await team.CallAsync("auth/user/changepw", new { name = "anna", password = "other" });
                 await Expect(page.Locator(".sign-in")).ToContainTextAsync("Your session has ended");
+                await team.CallAsync("auth/user/changepw", new { name = "anna", password = "secret" });
                 await team.WhenAppliedAsync();
             },
             "status of 400",
             "status of 401");
+
+    [Fact]
+    public Task Root_makes_several_changes_with_one_sign_in_and_the_password_is_not_stored() =>
+        team.VisitAsync(
+            "root",
+            0,
+            "users",
+            async page =>
+            {
+                foreach (var role in (string[])["first", "second", "third"])
+                {
+                    await AddRoleAsync(page, role);
+                    await Expect(page.GetByRole(AriaRole.Region, new() { Name = "Roles" }))
+                        .ToContainTextAsync(role);
+                }
+
+                Assert.Equal(0, await page.Locator(".notices .bad").CountAsync());
+                var stored = await page.EvaluateAsync<string>(
+                    "JSON.stringify([sessionStorage, localStorage, document.cookie, history.state])");
+                Assert.DoesNotContain("secret", stored, StringComparison.Ordinal);
+                await team.WhenAppliedAsync();
+            },
+            "status of 400");
+
+    [Fact]
+    public Task After_a_reload_a_change_of_roles_leads_to_the_sign_in_page_without_an_error_notice() =>
+        team.VisitAsync(
+            "root",
+            0,
+            "users",
+            async page =>
+            {
+                await page.ReloadAsync();
+                await AddRoleAsync(page, "reloaded");
+                await Expect(page.Locator(".sign-in")).ToContainTextAsync("users or roles have changed");
+                await Team.SignInAsync(page, "root");
+                Assert.Equal(0, await page.Locator(".notices .bad").CountAsync());
+                await team.WhenAppliedAsync();
+            },
+            "status of 400");
+
+    [Fact]
+    public Task Keys_stays_live_after_someone_else_has_changed_a_role() => team.VisitAsync(
+        "anna",
+        1,
+        "keys?prefix=web/renewed/",
+        async page =>
+        {
+            await Expect(page.GetByText("There are no keys yet.")).ToBeVisibleAsync();
+            foreach (var name in (string[])["one", "two"])
+            {
+                await team.CallAsync("auth/role/add", new { name });
+                await team.PutAsync($"web/renewed/{name}", "");
+                await Expect(page.GetByRole(AriaRole.Tree)).ToContainTextAsync(name);
+            }
+
+            await team.WhenAppliedAsync();
+        },
+        "status of 400");
 
     [Theory]
     [InlineData(768)]
@@ -188,6 +248,13 @@ public sealed class TeamTests(Team team) : IClassFixture<Team>
                 Assert.Equal(0, await page.Locator("nav, .scroll").EvaluateAllAsync<int>(CountClipped));
             }
         });
+
+    private static async Task AddRoleAsync(IPage page, string name)
+    {
+        await page.GetByRole(AriaRole.Button, new() { Name = "Add a role" }).ClickAsync();
+        await page.GetByLabel("Name").FillAsync(name);
+        await page.DialogButton("Add").ClickAsync();
+    }
 
     private static async Task EditAsync(IPage page, string text)
     {

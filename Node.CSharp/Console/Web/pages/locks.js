@@ -3,10 +3,10 @@
 
 import { call } from '../api.js';
 import { fromParameter, fromText, interval, label, labelled, toParameter, utf8 } from '../bytes.js';
-import { ConflictError, explain, proposeChange } from '../change.js';
+import { ConflictError, explain, notifyFailure, proposeChange } from '../change.js';
 import { byName } from '../cluster.js';
 import { hex, releaseLines } from '../commands.js';
-import { emptyState, fill, make, notify, setText, showSeconds, table, updateTable } from '../dom.js';
+import { emptyState, fill, make, setText, showSeconds, table, updateTable } from '../dom.js';
 import { poll } from '../live.js';
 import { waitForRights } from '../rights.js';
 
@@ -49,7 +49,7 @@ export async function show(element, parameters, signal) {
   waitForRights(signal).then(loaded => {
     rights = loaded;
     draw();
-  }, error => signal.aborted || notify(explain(error), true));
+  }, error => notifyFailure(error, signal));
   await poll(read, refreshMs, signal, fail);
 
   function fail(error) {

@@ -2,10 +2,10 @@
 
 import { call, mayWrite, stream } from '../api.js';
 import { fromText, toArray } from '../bytes.js';
-import { proposeChange } from '../change.js';
+import { notifyFailure, proposeChange } from '../change.js';
 import { cluster, readCluster } from '../cluster.js';
 import { kvctl, powershellText, shellWord } from '../commands.js';
-import { copyButton, fill, make, menu, notify, setText, showBytes, table, updateTable } from '../dom.js';
+import { copyButton, fill, make, menu, setText, showBytes, table, updateTable } from '../dom.js';
 import { statusCells, statusHeadings } from '../health.js';
 import { showStartFlags } from '../memberflags.js';
 import { changeMember, previewRemoval } from '../quorum.js';
@@ -24,7 +24,7 @@ export async function show(element, parameters, signal) {
   const snapshot = make('button', { hidden: true, onclick: () => act(download()) }, 'Download a snapshot');
   const head = make('div', { class: 'head' }, said, snapshot);
   const list = table('Members', ['Member', ...statusHeadings, 'Leader priority', 'URLs', 'Actions'], []);
-  const act = change => change.then(isDone => isDone && readCluster()).catch(error => signal.aborted || notify(error.message, true));
+  const act = change => change.then(isDone => isDone && readCluster()).catch(error => notifyFailure(error, signal));
   fill(element, head, list);
   addEventListener('cluster', draw, { signal });
   draw();

@@ -2,10 +2,10 @@
 
 import { call, loadSettings, mayWrite, settings } from '../api.js';
 import { after, fromText, interval, label, labelled } from '../bytes.js';
-import { Pending, proposeChange } from '../change.js';
+import { Pending, notifyFailure, proposeChange } from '../change.js';
 import { byName } from '../cluster.js';
 import { kvctl, powershellPrefix, powershellText, withArguments } from '../commands.js';
-import { emptyState, fill, make, menu, notify, showCount, table } from '../dom.js';
+import { emptyState, fill, make, menu, showCount, table } from '../dom.js';
 import { poll } from '../live.js';
 
 export const title = 'Users';
@@ -26,7 +26,7 @@ const typingMs = 200;
 
 export async function show(element, parameters, signal) {
   let [revision, typing, reads, shownMax] = [null, null, 0, shownAtFirst];
-  const readAgain = () => read().catch(error => signal.aborted || notify(error.message, true));
+  const readAgain = () => read().catch(error => notifyFailure(error, signal));
   const filter = make('input', { type: 'search', id: 'filter', autocapitalize: 'none', oninput: () => {
     clearTimeout(typing);
     typing = setTimeout(readAgain, typingMs);
@@ -75,7 +75,7 @@ export async function show(element, parameters, signal) {
     more.hidden = matches.every(names => names.length <= shownMax);
     fill(counted, `${users.length} of ${showCount(allUsers.length, 'user')}, `
       + `${roles.length} of ${showCount(allRoles.length, 'role')}`);
-    const act = change => change.then(isDone => isDone && read()).catch(error => signal.aborted || notify(error.message, true));
+    const act = change => change.then(isDone => isDone && read()).catch(error => notifyFailure(error, signal));
     const change = (name, look, propose) => mayWrite() && make('button', { class: look, onclick: () => act(propose()) }, name);
     fill(tables,
       make('div', { class: settings.hasUsers ? 'notice good' : 'notice' },
