@@ -53,10 +53,11 @@ export function proposeChange(title, change, signal) {
     let failure = null;
     /** How long it took to describe the change, and the timer for the next time. */
     let [tookMs, waiting] = [0, null];
-    const dialog = openDialog(title, form, close => [
-      warned, fault, choice,
-      make('button', { onclick: close, autofocus: !fields && isDangerous }, 'Cancel'), apply,
-    ], signal);
+    const cancel = make('button', { autofocus: !fields && isDangerous }, 'Cancel');
+    const dialog = openDialog(title, form, close => {
+      cancel.addEventListener('click', close);
+      return [warned, fault, choice, cancel, apply];
+    }, signal);
     dialog.classList.toggle('wide', isWide);
     // The first click of a double click may have changed what the button does.
     apply.addEventListener('click', event => event.detail > 1 || form.requestSubmit());
@@ -156,6 +157,7 @@ export function proposeChange(title, change, signal) {
       }
 
       [apply.disabled, isRunning, failure] = [true, true, null];
+      const unlock = isDownload ? null : lock();
       try {
         const result = await act(closed.signal, comment.value.toWellFormed());
         isDone = true;
@@ -163,8 +165,26 @@ export function proposeChange(title, change, signal) {
         notify(typeof done === 'function' ? done(result) : done);
       } catch (error) {
         isRunning = false;
+        unlock?.();
         report(isDownload ? error : withOutcome(error));
       }
+    }
+
+    /** A pending write takes no more input, and cannot be cancelled. Returns a function that unlocks the dialog. */
+    function lock() {
+      // Unlike a disabled field, a read-only one keeps the focus, and its text can be copied.
+      const locks = [...form.elements]
+        .map(field => [field, field.matches(':read-write') ? 'readOnly' : 'disabled'])
+        .filter(([field, property]) => !field[property]);
+      const set = isLocked => {
+        locks.forEach(([field, property]) => {
+          field[property] = isLocked;
+        });
+        setText(cancel, isLocked ? 'Close' : 'Cancel');
+        dialog.toggleAttribute('data-pending', isLocked);
+      };
+      set(true);
+      return () => set(false);
     }
 
     function report(error) {

@@ -132,7 +132,9 @@ export function openDialog(title, content, buttons, signal) {
 
 /** Whether there is no unsaved text in a part of the page, or the user agrees to discard it. */
 export function mayDiscard(element) {
-  return !hasUnsaved(element) || confirm('Discard unsaved changes?');
+  return !hasUnsaved(element) || confirm(document.querySelector('[data-pending]')
+    ? 'Closing does not stop this change. If it fails, the text that you have typed is lost. Close anyway?'
+    : 'Discard unsaved changes?');
 }
 
 export function hasUnsaved(element = document) {

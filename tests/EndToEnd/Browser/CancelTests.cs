@@ -60,6 +60,39 @@ public sealed class CancelTests(Store store) : IClassFixture<Store>
         });
     }
 
+    [Fact]
+    public async Task A_pending_save_takes_no_input_and_does_not_offer_to_discard_the_text()
+    {
+        await store.PutAsync("slow", "old");
+        await Chromium.VisitAsync(store.Page("keys?key=slow"), async page =>
+        {
+            var held = new TaskCompletionSource<IRoute>(TaskCreationOptions.RunContinuationsAsynchronously);
+            await page.RouteAsync("**/console/api/apply", route => held.TrySetResult(route));
+            string? question = null;
+            page.Dialog += async (_, dialog) =>
+            {
+                question = dialog.Message;
+                await dialog.DismissAsync();
+            };
+            await page.GetByRole(AriaRole.Button, new() { Name = "Edit" }).ClickAsync();
+            var value = page.GetByRole(AriaRole.Textbox, new() { Name = "Value" });
+            await value.FillAsync("mine");
+            await page.DialogButton("Save").ClickAsync();
+            var request = await held.Task.WaitAsync(Eventually.Patience);
+
+            await value.PressAsync("x");
+            Assert.Equal("mine", await value.InputValueAsync());
+            await page.DialogButton("Close").ClickAsync();
+            await Eventually.Holds(() => question is not null, "a question");
+            Assert.StartsWith("Closing does not stop this change.", question, StringComparison.Ordinal);
+
+            await store.PutAsync("slow", "theirs");
+            await request.ContinueAsync();
+            await Expect(page.DialogButton("Cancel")).ToBeVisibleAsync();
+            await Expect(value).ToBeEditableAsync();
+        });
+    }
+
     /// <summary>Presses a button of the dialog, holds its first request that contains a text, and closes the dialog.</summary>
     private static async Task<IRoute> CancelDuringAsync(IPage page, string button, string path, string text)
     {
@@ -68,7 +101,7 @@ public sealed class CancelTests(Store store) : IClassFixture<Store>
             route.Request.PostData!.Contains(text, StringComparison.Ordinal) && held.TrySetResult(route) ? Task.CompletedTask : route.ContinueAsync());
         await page.DialogButton(button).ClickAsync();
         var request = await held.Task.WaitAsync(Eventually.Patience);
-        await page.DialogButton("Cancel").ClickAsync();
+        await page.DialogButton(button == "Export" ? "Cancel" : "Close").ClickAsync();
         await Expect(page.Locator("dialog")).ToHaveCountAsync(0);
         return request;
     }
