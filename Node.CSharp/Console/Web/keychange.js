@@ -69,7 +69,9 @@ export async function editKey(key, row, signal, prefix = '') {
       try {
         await write(order, comment);
       } catch (error) {
-        throw error instanceof ConflictError ? await explainConflict(written) : error;
+        // The node checks the lease first, and a lease that has ended has deleted its keys.
+        const lacksLease = error.message === 'etcdserver: requested lease not found';
+        throw error instanceof ConflictError || lacksLease ? await explainConflict(written, lacksLease) : error;
       }
     },
     hasComment: true,
@@ -80,13 +82,17 @@ export async function editKey(key, row, signal, prefix = '') {
   return isDone ? target() : null;
 
   /** Shows the other version. Only the button of the conflict replaces it. */
-  async function explainConflict(written) {
+  async function explainConflict(written, lacksLease) {
     // A member that is behind would return the version that the user has already seen.
     const { kvs } = await call('/v3/kv/range', { key: btoa(written) }).catch(error => {
       throw new Error(`Someone else has changed this key, so nothing was saved: ${explain(error)}`);
     });
     const theirs = kvs ? rowOf(kvs[0]) : null;
-    const note = adoptLease(theirs);
+    if (lacksLease && theirs?.modRevision === replaced?.modRevision) {
+      return new Error(`The lease ${lease.value.trim()} does not exist. Enter another lease, or none.`);
+    }
+
+    const note = lacksLease && theirs === null ? dropLease() : adoptLease(theirs);
     [replaced, replacedKey] = [theirs, written];
     // By the next frame, the dialog shows the new differences.
     requestAnimationFrame(() => changes.scrollIntoView({ block: 'nearest' }));
@@ -99,6 +105,11 @@ export async function editKey(key, row, signal, prefix = '') {
     const message = `Someone else has saved revision ${theirs.modRevision} of this key. `
       + 'Nothing was overwritten, and your text is kept. Compare both under “Changes”.';
     return new ConflictError(message + note, { ...options, button: 'Overwrite their version' });
+  }
+
+  function dropLease() {
+    lease.value = '';
+    return ' The lease has ended. Without another lease, the new key never expires.';
   }
 
   /** Keeps an old lease from returning with the text. Returns a sentence if the lease has changed. */

@@ -50,6 +50,32 @@ public sealed class ConflictTests(Store store) : IClassFixture<Store>
         });
     }
 
+    [Fact]
+    public async Task A_key_whose_lease_has_ended_during_the_edit_can_be_created_again()
+    {
+        await store.CallAsync("/v3/lease/grant", new() { ["ID"] = "172", ["TTL"] = "6000" });
+        await store.CallAsync("/v3/kv/put", new() { ["key"] = JsonClient.Base64("ended"), ["lease"] = 172 });
+        await Chromium.VisitAsync(
+            store.Page("keys?key=ended"),
+            async page =>
+            {
+                await page.GetByRole(AriaRole.Button, new() { Name = "Edit" }).ClickAsync();
+                await page.GetByRole(AriaRole.Textbox, new() { Name = "Value" }).FillAsync("mine");
+                await page.Locator("#edit-lease").FillAsync("dead");
+                await page.DialogButton("Save").ClickAsync();
+                await Expect(page.GetByText("The lease dead does not exist.")).ToBeVisibleAsync();
+
+                await page.Locator("#edit-lease").FillAsync("ac");
+                await store.CallAsync("/v3/lease/revoke", new() { ["ID"] = "172" });
+                await page.DialogButton("Save").ClickAsync();
+                await Expect(page.GetByText("Someone else has deleted this key.")).ToBeVisibleAsync();
+                await page.DialogButton("Create the key again").ClickAsync();
+                await Expect(page.GetByText("Key saved.")).ToBeVisibleAsync();
+                Assert.Equal("mine", await store.GetAsync("ended"));
+            },
+            expected: "status of 404");
+    }
+
     [Theory]
     [InlineData("key=lost/save", "Save", "Key saved.")]
     [InlineData("folder=lost/rename/", "Rename", "Renamed.")]
