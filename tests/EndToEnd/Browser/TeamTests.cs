@@ -127,6 +127,30 @@ public sealed class TeamTests(Team team) : IClassFixture<Team>
     }
 
     [Fact]
+    public async Task A_limited_user_sees_a_new_lease_without_keys_and_finds_it_by_its_ID()
+    {
+        await team.CallAsync("lease/grant", new { ID = 0xb2, TTL = 6000 });
+        await team.PutAsync("private/other", "", lease: 0xb2);
+        await team.VisitAsync(
+            "anna",
+            0,
+            "leases",
+            async page =>
+            {
+                await page.GetByRole(AriaRole.Button, new() { Name = "Grant a lease" }).ClickAsync();
+                await page.GetByLabel("Time to live").FillAsync("6000");
+                await page.DialogButton("Grant").ClickAsync();
+                var id = (await page.Locator(".notices span").InnerTextAsync()).Split(' ')[1];
+                await Expect(page.Column("Lease")).ToContainTextAsync([id]);
+
+                await page.ReloadAsync();
+                await page.GetByLabel("Filter").FillAsync(id);
+                await Expect(page.Column("Lease")).ToContainTextAsync([id]);
+            },
+            "status of 403");
+    }
+
+    [Fact]
     public Task Watch_shows_each_change_once_and_in_order_and_continues_after_Back_and_a_new_sign_in() =>
         team.VisitAsync(
             "anna",

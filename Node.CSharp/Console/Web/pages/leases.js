@@ -1,6 +1,6 @@
 // Leases with their remaining time and their keys.
 
-import { call, mayWrite, permissionDenied } from '../api.js';
+import { call, mayWrite, permissionDenied, user } from '../api.js';
 import { fromText, interval, labelled, toParameter } from '../bytes.js';
 import { ConflictError, proposeChange } from '../change.js';
 import { hex, kvctl } from '../commands.js';
@@ -22,6 +22,9 @@ const ownKeysMax = 1_000;
 const typingMs = 200;
 
 const noLeases = 'There are no leases. A lease deletes its keys unless a client renews it in time.';
+
+/** The user of each lease that was granted here. The cluster does not record who has granted a lease. */
+const granted = new Map();
 
 export async function show(element, parameters, signal) {
   let shownMax = shownAtFirst;
@@ -74,8 +77,8 @@ export async function show(element, parameters, signal) {
     return { matches: ids.filter(id => withKey.has(id) || id === text || hex(id).includes(digits)), isWhole };
   }
 
-  /** Returns { ids, isPartial }. Listing all leases needs permission for the keys of all of them. */
-  async function listLeases() {
+  /** Returns { ids, isPartial, hasOthers }. Listing all leases needs permission for the keys of all of them. */
+  async function listLeases(text) {
     try {
       const { leases = [] } = await call('/v3/lease/leases', {}, signal);
       return { ids: leases.map(({ ID }) => ID), isPartial: false };
@@ -86,8 +89,21 @@ export async function show(element, parameters, signal) {
 
       const { key, range_end: rangeEnd } = interval('');
       const { leases } = await call('/console/api/leases', { key, rangeEnd, text: '' }, signal);
-      return { ids: leases, isPartial: true };
+      const others = await findOthers(text, leases);
+      return { ids: [...others, ...leases], isPartial: true, hasOthers: others.length > 0 };
     }
+  }
+
+  /** Looks up the unlisted leases whose IDs are known: those granted here, and the one in the filter. */
+  async function findOthers(text, listed) {
+    const own = [...granted.keys()].filter(id => granted.get(id) === user());
+    const typed = [...idsOf(text.replace(/^0x/i, '')), ...(/^[1-9]\d*$/.test(text) ? [text] : [])];
+    const ids = [...new Set([...own, ...typed])]
+      .filter(id => !listed.includes(id) && BigInt.asIntN(64, BigInt(id)).toString() === id);
+    const known = await Promise.all(ids.map(id => call('/v3/lease/timetolive', { ID: id }, signal)));
+    const ended = ids.filter((id, at) => Number(known[at].TTL) < 0);
+    ended.forEach(id => granted.delete(id));
+    return ids.filter(id => !ended.includes(id));
   }
 
   /** Returns a lease, without its keys if the user may not read all of them. */
@@ -105,7 +121,7 @@ export async function show(element, parameters, signal) {
 
   async function read() {
     const text = filter.value.trim();
-    const { ids, isPartial } = await listLeases();
+    const { ids, isPartial, hasOthers } = await listLeases(text);
     const found = wanted && idsOf(wanted);
     const { matches, isWhole } = await search(ids, text);
     const shown = found || matches.slice(0, shownMax);
@@ -122,7 +138,7 @@ export async function show(element, parameters, signal) {
       : ids.length > 0 && [
         text !== '' && `${matches.length.toLocaleString('en')} of `,
         ids.length === 1 ? '1 lease' : `${ids.length.toLocaleString('en')} leases`,
-        isPartial && ' with keys that you may read',
+        isPartial && (hasOthers ? ' (you may not list all leases)' : ' with keys that you may read'),
         !isWhole && ' (incomplete: there are too many keys to search all of them)',
       ]);
     empty.hidden = Boolean(found) || ids.length > 0;
@@ -161,7 +177,11 @@ export async function show(element, parameters, signal) {
       fields: [make('label', { for: 'seconds' }, 'Time to live (seconds)'), seconds],
       what: () => `This grants a lease that expires in ${showSeconds(seconds.value)}. Its keys are then deleted.`,
       lines: () => ({ kvctl: kvctl(`lease grant ${Number(seconds.value)}`), powershell: `New-KvLease ${Number(seconds.value)}` }),
-      act: () => call('/v3/lease/grant', { TTL: seconds.value }),
+      async act() {
+        const lease = await call('/v3/lease/grant', { TTL: seconds.value });
+        granted.set(lease.ID, user());
+        return lease;
+      },
       done: ({ ID }) => `Lease ${hex(ID)} granted.`,
       button: 'Grant',
     }, signal);
