@@ -128,16 +128,22 @@ function showOverwritten({ changed, overwritten }) {
 }
 
 function drawKeys(previewed, onpick) {
-  const rest = countOf(previewed) - previewed.keys.length;
   const items = previewed.keys.map(planned => {
     const key = atob(planned.key);
     const content = [drawEffect(planned), make('span', { class: 'name' }, labelled(key))];
-    return make('li', null, onpick
+    return onpick
       ? make('button', { type: 'button', class: 'plain', onclick: () => onpick(key, previewed) }, content)
-      : make('div', null, content));
+      : make('div', null, content);
   });
+  return drawList(items, countOf(previewed));
+}
+
+/** Lists the first of a number of resulting keys. */
+export function drawList(items, count) {
+  const rest = count - items.length;
   return [
-    make('ol', { class: 'differences', tabindex: 0, 'aria-label': 'Resulting keys' }, items),
+    make('ol', { class: 'differences', tabindex: 0, 'aria-label': 'Resulting keys' },
+      items.map(item => make('li', null, item))),
     rest > 0 && make('p', { class: 'muted' }, `and ${rest.toLocaleString('en')} more`),
   ];
 }

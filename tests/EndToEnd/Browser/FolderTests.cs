@@ -75,6 +75,9 @@ public sealed class FolderTests(Store store) : IClassFixture<Store>
         await Chromium.VisitAsync(store.Page($"keys?folder=mixed/&revision={revision}"), async page =>
         {
             await page.GetByRole(AriaRole.Button, new() { Name = "Export", Exact = true }).ClickAsync();
+            await Expect(page.Locator(".what")).ToContainTextAsync("This saves 1 key in");
+            await Expect(page.Locator(".what")).ToContainTextAsync("leaves out 3 keys with a lease");
+            await Expect(page.Locator(".planned li")).ToHaveTextAsync(["mixed/1"]);
             var download =
                 await page.RunAndWaitForDownloadAsync(() => page.DialogButton("Export").ClickAsync());
             await Expect(page.GetByText("1 key exported. 1 expiring key is skipped.")).ToBeVisibleAsync();
