@@ -18,8 +18,9 @@ export function showStartFlags({ member, members }) {
     `--listen-peer-urls=${listeningUrl(url)}`,
   ].map(flag => shellWord(fromText(flag))).join(' ');
   openDialog('Start the new member', [
-    make('p', null, 'Run this command on the new machine, with an empty data directory. Add the flags for '
-      + 'client URLs and TLS that the other members use. For another name, change it in both places.'),
+    make('p', null, 'Run this command on the new machine, with an empty data directory. Add its client URLs, '
+      + 'and copy all other settings of the members, such as TLS and --auth-token. '
+      + 'For another name, change it in both places.'),
     make('div', { class: 'line' },
       make('span', { class: 'muted' }, 'Shell'),
       make('code', { tabindex: 0, role: 'region', 'aria-label': 'Command to start the member' }, command),
