@@ -89,6 +89,8 @@ export function proposeChange(title, change, signal) {
     function describe() {
       const started = performance.now();
       waiting = null;
+      // If what() throws, the previous sentence must not remain.
+      fill(sentence);
       try {
         fill(sentence, what());
         if (fromText(comment.value).length > commentBytesMax) {

@@ -54,7 +54,7 @@ export function makeTree(onpick, signal) {
   /** The scroll position of the last reload, which included a margin. */
   let reloadedTop = 0;
 
-  return { element, open, refresh, select, reveal, enter };
+  return { element, open, refresh, hasKeys, select, reveal, enter };
 
   /** Shows a key range. Returns the latest revision and the oldest one that can be read. */
   async function open(next) {
@@ -122,6 +122,10 @@ export function makeTree(onpick, signal) {
   }
 
   /** Reloads the visible rows. Returns the oldest revision that it has read. */
+  function hasKeys() {
+    return root?.items.length > 0;
+  }
+
   function refresh() {
     return inTurn(reloadVisible);
   }

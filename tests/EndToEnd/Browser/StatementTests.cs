@@ -87,6 +87,21 @@ public sealed class StatementTests(Store store) : IClassFixture<Store>
     }
 
     [Fact]
+    public Task Keys_and_Rename_drop_a_sentence_that_is_no_longer_true() =>
+        Chromium.VisitAsync(store.Page("keys?prefix=fresh/"), async page =>
+        {
+            await Expect(page.GetByText("There are no keys yet.")).ToBeVisibleAsync();
+            await store.PutAsync("fresh/a", "1");
+            await Expect(page.Locator(".details")).ToContainTextAsync("Select a key");
+
+            await page.Locator(".details").ChooseAsync("Rename");
+            await page.GetByLabel("New name").FillAsync("renamed/");
+            await Expect(page.Locator(".what")).ToContainTextAsync("renamed/");
+            await page.GetByLabel("New name").FillAsync("");
+            await Expect(page.Locator(".what")).ToBeEmptyAsync();
+        });
+
+    [Fact]
     public async Task A_long_difference_says_how_many_lines_are_missing()
     {
         await store.PutAsync("long", "old");

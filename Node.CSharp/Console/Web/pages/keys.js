@@ -205,7 +205,7 @@ export async function show(element, parameters, signal) {
     fill(fault);
     opened = load();
     try {
-      await opened;
+      let hasKeys = await opened;
       if (ended.aborted) {
         return;
       }
@@ -226,6 +226,13 @@ export async function show(element, parameters, signal) {
             if (!ended.aborted) {
               newest = read;
               moment.show(0, oldest, newest);
+              if (!hasKeys && tree.hasKeys()) {
+                hasKeys = true;
+                opened = Promise.resolve(true);
+                if (key === null) {
+                  look();
+                }
+              }
             }
 
             return read;
