@@ -27,6 +27,11 @@ const commentBytesMax = 1_000;
 export function proposeChange(title, change, signal) {
   const { fields, results, what, lines, act, done, warning = () => null, button = title } = change;
   const { isDangerous = false, isWide = false, hasComment = false, isDownload = false } = change;
+  // A button that waits for the node before it opens the dialog receives both clicks of a double click.
+  if (document.querySelector(`dialog[open][aria-label="${CSS.escape(title)}"]`)) {
+    return Promise.resolve(false);
+  }
+
   return new Promise(resolve => {
     const sentence = make('p', { class: 'what' });
     const warned = make('p', { class: 'notice warn', role: 'status', hidden: true });

@@ -45,6 +45,20 @@ public sealed class CancelTests(Store store) : IClassFixture<Store>
     });
 
     [Fact]
+    public Task Two_clicks_before_the_node_responds_open_one_dialog() =>
+        Chromium.VisitAsync(store.Page("members"), async page =>
+        {
+            var responses = 0;
+            page.RequestFinished += (_, sent) =>
+                responses += sent.Url.EndsWith("maintenance/status", StringComparison.Ordinal) ? 1 : 0;
+            await page.GetByRole(AriaRole.Button, new() { Name = "Download a snapshot" })
+                .EvaluateAsync("button => { button.click(); button.click(); }");
+            await Eventually.Holds(() => responses >= 2, "both responses");
+            await page.WaitForRequestAsync("**/console/api/cluster*");
+            await Expect(page.Locator("dialog")).ToHaveCountAsync(1);
+        });
+
+    [Fact]
     public async Task A_change_that_fails_after_its_dialog_is_closed_reports_the_failure()
     {
         await store.PutAsync("late", "old");
