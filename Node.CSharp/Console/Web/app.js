@@ -145,7 +145,7 @@ function showFrame() {
 
 function explainReadOnly() {
   openDialog('Read-only', [
-    make('p', null, 'This cluster has no users, so the console makes no changes by default.'),
+    make('p', null, 'Authentication is disabled on this cluster, so the console makes no changes by default.'),
     make('p', null, 'To make changes here, start the node with ', make('code', null, '--console=write'),
       ', or enable authentication with kvctl or PowerShell and then sign in.'),
   ], close => make('button', { onclick: close }, 'Close'), shown.signal);

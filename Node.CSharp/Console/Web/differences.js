@@ -27,7 +27,8 @@ export async function showDifferences(element, prefix, from, to, onpick, signal)
         ({ next, nextChange } = answer);
         list.append(...answer.changes.filter(({ key }) => !seen.has(key) && seen.add(key)).map(drawChange));
       } while (next && list.childElementCount === 0);
-      fill(said, `${list.childElementCount === 0 ? 'No key differs' : `${list.childElementCount.toLocaleString('en')} keys differ`}`
+      const count = list.childElementCount;
+      fill(said, (['No key differs', '1 key differs'][count] ?? `${count.toLocaleString('en')} keys differ`)
         + `${next ? ' up to here, and there are more changes.' : '.'}`);
       if (next) {
         element.append(more);

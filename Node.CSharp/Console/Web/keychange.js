@@ -166,8 +166,9 @@ export function deleteKey(key, row, signal) {
 export function deleteFolder(prefix, signal) {
   return proposePlan('Delete many keys', {
     order: () => ({ action: 'Delete', key: btoa(prefix) }),
-    what: ({ deleted }) => `This deletes all ${deleted.toLocaleString('en')} keys that begin with `
-      + `“${label(prefix)}”, in one revision.`,
+    what: ({ deleted }) => 'This deletes '
+      + (deleted === 1 ? 'the only key that begins' : `all ${showCount(deleted, 'key')} that begin`)
+      + ` with “${label(prefix)}”, in one revision.`,
     lines: () => deleteFolderLines(prefix),
     done: ({ deleted }) => `${showCount(deleted, 'key')} deleted.`,
     button: 'Delete',

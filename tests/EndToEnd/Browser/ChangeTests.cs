@@ -84,7 +84,7 @@ public sealed class ChangeTests(Store store) : IClassFixture<Store>
             await Expect(rows.First).ToContainTextAsync("events/<b>");
             await store.FillAsync(2_000, i => $"events/{i}");
             var revision = await store.RevisionAsync();
-            await Expect(rows.Last).ToContainTextAsync($"to {revision} are missing");
+            await Expect(rows.Last).ToContainTextAsync($" {revision} are missing");
             await Expect(rows).ToHaveCountAsync(501);
         });
     }

@@ -125,7 +125,7 @@ public sealed class OfferedCommandTests : IAsyncLifetime, IDisposable
         await PutAsync("ab", "kept");
         await OpenAsync("keys?folder=a%00b/");
         await Details.ChooseAsync("Delete");
-        await Expect(_page.GetByText("This deletes all 1 keys")).ToBeVisibleAsync();
+        await Expect(_page.GetByText("This deletes the only key")).ToBeVisibleAsync();
         await Expect(_page.GetByRole(AriaRole.Region, new() { Name = "Command for kvctl" }))
             .ToBeHiddenAsync();
         await RunAsync();

@@ -96,12 +96,13 @@ export async function show(element, parameters, signal) {
 
 /** Says which changes after the previous read are missing; null if there are none. */
 function describeGap(previous, revision, cut, compacted) {
+  const upTo = last => last === previous + 1 ? `revision ${last}` : `revisions ${previous + 1} to ${last}`;
   if (cut > 0) {
-    return `There were too many changes to show: some of revisions ${previous + 1} to ${cut} are missing.`;
+    return `There were too many changes to show: some of ${upTo(cut)} are missing.`;
   }
 
   if (compacted > 0) {
-    return `The history was compacted: changes of revisions ${previous + 1} to ${compacted} may be missing.`;
+    return `The history was compacted: changes of ${upTo(compacted)} may be missing.`;
   }
 
   return revision < previous ? `The cluster went back from revision ${previous} to ${revision}.` : null;
