@@ -136,9 +136,15 @@ public sealed class StartTests
     {
         var path = Newest(node, "wal", "*.wal");
         var bytes = File.ReadAllBytes(path);
-        var end = bytes.AsSpan().LastIndexOfAnyExcept((byte)0) + 1;
+        // A record can end with zeros, so only the lengths show where the last one ends.
+        var end = 64;
+        while (BitConverter.ToInt32(bytes, end + 4) is > 0 and var length)
+        {
+            end += 16 + ((length + 7) / 8 * 8);
+        }
+
         using var file = File.OpenWrite(path);
-        file.Position = (end + 7) / 8 * 8;
+        file.Position = end;
         file.Write([0x40, 0, 0, 0, 1, 2, 3, 4, 5]);
     }
 
