@@ -24,6 +24,8 @@ switch (args)
 
     case ["client", .. var rest]:
         return await DotnetClients.RunAsync(Number(rest, 0, 3));
+    case ["handovers", .. var rest]:
+        return await LockHandovers.RunAsync(Number(rest, 0, 5));
     case ["identity", .. var rest]:
         return await DotnetClients.CompareLoginsAsync(Number(rest, 0, 3));
     case ["logins", .. var rest]:
@@ -49,6 +51,7 @@ switch (args)
                    bench.sh load hostile [SECONDS] [PAUSE]           all attacks on both ports, with a pause in ms between attempts
                    bench.sh load each-attack [SECONDS] [PAUSE] [NAME]  each attack separately, or only those with NAME in their name
                    bench.sh load client [SECONDS]                    Kv.Client next to dotnet-etcd, and with a frozen member
+                   bench.sh load handovers [SECONDS]                 20 clients of Kv.Client that compete for one lock
                    bench.sh load identity [SECONDS]                  calls with an identity token next to calls with a password
                    bench.sh load logins [COUNT]                      simultaneous logins while another client puts keys
                    bench.sh load growth [CLIENTS]                    a cluster with 1, 3, 5 and again 3 members while clients put keys
