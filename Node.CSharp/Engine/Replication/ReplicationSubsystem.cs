@@ -69,8 +69,8 @@ internal sealed class ReplicationSubsystem
         if (_node.Recorder is { } recorder)
         {
             _recorderThread = _node.Host.Threads.Serve("recorder", recorder.Writer, _node.Logger.RecorderFailed);
-            // Unwritten records are lost if the process is killed.
-            _node.Timers.Housekeeping.Every(EngineTimers.ShortInterval, recorder.WakeWriter);
+            // Unwritten records are lost if the process is killed, but each write wakes a thread.
+            _node.Timers.Housekeeping.Every(EngineTimers.CheckInterval, recorder.WakeWriter);
         }
 
         foreach (var (name, work) in new (string, IWork)[] { ("raft", Raft), ("wal", _pipeline.Log), ("apply", _pipeline.Applier) })

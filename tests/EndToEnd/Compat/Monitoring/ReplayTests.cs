@@ -31,6 +31,7 @@ public sealed class ReplayTests
             "/v3/auth/authenticate", $$"""{"name":"root","password":"{{Password}}"}""")).Body["token"]!;
         client.UseToken(token);
         await PutAsync(client);
+        await ToldAsync(leader.DataDirectory, " starts with kvnode ");
         leader.Kill();
         await PutAsync(client);
 
