@@ -9,6 +9,8 @@ internal static class HeapGuard
     /// <summary>Smaller heaps are compacted quickly, and the runtime collects them often enough.</summary>
     public const long LargeBytes = 256L << 20;
 
+    private static readonly YoungGarbage Young = new();
+
     public static GCMemoryInfo LastFullCollection
     {
         get
@@ -28,6 +30,11 @@ internal static class HeapGuard
         GCSettings.LatencyMode = used < LargeBytes ? GCLatencyMode.Interactive : GCLatencyMode.SustainedLowLatency;
         if (used < LargeBytes)
         {
+            if (Young.NeedsCollection(GC.GetTotalAllocatedBytes()))
+            {
+                GC.Collect(0);
+            }
+
             return default;
         }
 

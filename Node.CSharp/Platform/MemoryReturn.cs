@@ -14,16 +14,10 @@ internal static class MemoryReturn
     public static async Task RunAsync(Func<long> storeBytes, TimeSpan pauseMax, CancellationToken token)
     {
         using var timer = new PeriodicTimer(Interval);
-        var (idle, surplus) = (new IdleGarbage(), new HeapSurplus());
+        var surplus = new HeapSurplus();
         while (await timer.WaitForNextTickAsync(token))
         {
             var allocated = GC.GetTotalAllocatedBytes();
-            if (idle.NeedsCollection(allocated) && GC.GetTotalMemory(false) < HeapGuard.LargeBytes)
-            {
-                // The garbage of heartbeats would otherwise fill the whole budget of young objects.
-                GC.Collect(0);
-            }
-
             if (surplus.NeedsCollection(allocated, GC.GetGCMemoryInfo().TotalCommittedBytes, storeBytes()))
             {
                 await ShrinkIfQuickAsync(pauseMax, token);
@@ -95,23 +89,5 @@ internal sealed class HeapSurplus
 
         (_pause, _callsLeft) = (Math.Min(2 * _pause, PauseMax), _pause);
         return true;
-    }
-}
-
-/// <summary>Decides when an idle process has enough garbage for a collection.</summary>
-internal sealed class IdleGarbage
-{
-    /// <summary>An idle process allocates less than this between two calls.</summary>
-    private const long IdleBytes = 512 << 10;
-
-    private long _previous;
-    private long _collected;
-
-    /// <param name="allocated">Total bytes since the start of the process.</param>
-    public bool NeedsCollection(long allocated)
-    {
-        var isDue = allocated - _previous < IdleBytes && allocated - _collected >= IdleBytes;
-        (_previous, _collected) = (allocated, isDue ? allocated : _collected);
-        return isDue;
     }
 }
