@@ -41,7 +41,7 @@ Describe 'The user of a prefix' {
         Set-KvKey app/moving/a 1
         Rename-KvKey app/moving/ web/moved/ -Prefix
         Get-KvChange web/moved/ | Select-Object -First 1 | Undo-KvChange 6> $null
-        Get-KvKey app/moving/a -ValueOnly | Should -Be 1
+        (Get-KvKey app/moving/a).Value | Should -Be 1
 
         Rename-KvKey app/moving/ hidden/ -Prefix -Connection $root
         { Get-KvChange app/moving/ | Select-Object -First 1 | Undo-KvChange } |

@@ -93,6 +93,13 @@ internal sealed class EngineCluster : IAsyncDisposable
                 Engines, engine => engine is not null && engine.Leadership.Leader == engine.Context.MemberId && !Cut.Contains(engine.Context.MemberId));
             return leader is not null && leader.Store.State.AppliedTerm == leader.Leadership.Term;
         });
+
+        // A start does the same. Otherwise the timer would add this entry to the log in the middle of a test.
+        if (Engines.Length == 1)
+        {
+            await leader!.ChangeSupport.TryEnableAsync(default).WaitAsync(Patience);
+        }
+
         return leader!;
     }
 
