@@ -25,6 +25,8 @@ internal static class ClientError
                 last is null ? new KvTimeoutException(Sentence(message)) : ToException(last)),
             FailureKind.Compacted when last is null =>
                 new KvRevisionException(KvErrorId.RevisionCompacted, Sentence(message)),
+            FailureKind.Refused when last is null =>
+                ServerError.ToException((KvStatusCode)failure.Code, Sentence(message), endpoint: null),
             FailureKind.Conflict or FailureKind.KeyExists =>
                 new KvValueException(KvErrorId.Conflict, ErrorCategory.InvalidOperation, message),
             FailureKind.KeyNotFound => KeyAdvice.NotFound((byte[])failure.Request!),

@@ -9,7 +9,7 @@ namespace Kv.PowerShell.Errors;
 internal static class ServerError
 {
     /// <summary>Creates the exception for this status and message.</summary>
-    public static KvException ToException(KvStatusCode code, string message, string endpoint)
+    public static KvException ToException(KvStatusCode code, string message, string? endpoint)
     {
         var exception = Create(code, message);
         exception.Endpoint = endpoint;

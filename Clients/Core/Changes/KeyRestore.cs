@@ -81,7 +81,7 @@ internal static class KeyRestore
         {
             var message = $"revision {revision} cannot be undone: it has also changed keys that the user may "
                 + "not read, or the history no longer has it";
-            throw client.Fail(problem.AsFailure()! with { Message = message });
+            throw client.Fail(FailureKind.Refused, RpcCode.PermissionDenied, message);
         }
     }
 }
