@@ -19,7 +19,7 @@ internal static class Catalogue
         Secure("tls-get", "get, 300 clients", [.. Calls("gets/s", null), Cpu("each", 0.25)], cluster => Get(cluster, isSerializable: false, 30)) with { Pace = Pace.Quick },
         Secure(
             "tls-put-apart", "put, 300 clients with a connection each",
-            [.. Calls("puts/s", 3), Cpu("each", 0.3)], cluster => PutBy(cluster, 300, clientsEach: 1)),
+            [.. Calls("puts/s", 3), Cpu("each", 0.3)], cluster => PutBy(cluster, 300, clientsEach: 1, 'q')),
         Secure(
             "tls-get-apart", "get, 300 clients with a connection each",
             [.. Calls("gets/s", 3), Cpu("each", 0.3)],
