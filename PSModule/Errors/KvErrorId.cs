@@ -181,7 +181,6 @@ public static class KvErrorId
     /// <summary>The scheduled task does not exist.</summary>
     public const string TaskNotFound = "KvTaskNotFound";
 
-    /// <summary>The task is running, its record does not allow the command, or the cluster does not report
-    /// its time.</summary>
+    /// <summary>The task is running, or its record or the cluster does not allow the command.</summary>
     public const string TaskRefused = "KvTaskRefused";
 }
