@@ -158,12 +158,12 @@ public sealed class WatchResumeTests
     }
 
     [Fact]
-    public async Task Without_any_endpoint_it_ends_at_once()
+    public async Task A_watch_that_starts_in_an_outage_ends_at_its_limit()
     {
         var gateway = new FakeGateway(FakeGateway.Healthy);
         using var shell = Connect(gateway);
         await gateway.DisposeAsync();
-        Assert.Equal(KvErrorId.EndpointUnavailable, shell.Run("Watch-KvKey a").ErrorId);
+        Assert.Equal(KvErrorId.EndpointUnavailable, shell.Run("Watch-KvKey a -TimeoutSec 1").ErrorId);
     }
 
     private static string Event(long revision) =>

@@ -151,7 +151,7 @@ public sealed partial class Sandbox : IAsyncLifetime, IDisposable
             nameof(KvConnection) => "Get-KvConnection -Default",
             nameof(KvNode) => "$nodes",
             nameof(KvRow) or nameof(KvKey) => "Get-KvKey x",
-            nameof(KvChangeSet) => "(Get-KvChange x)[0]",
+            nameof(KvChangeSet) => "Get-KvChange x",
             nameof(KvOperation) => "New-KvOperation Get x",
             nameof(KvMember) => "Get-KvMember",
             nameof(KvLock) => "Lock-KvResource x",
@@ -186,8 +186,7 @@ public sealed partial class Sandbox : IAsyncLifetime, IDisposable
             || request.Body.Contains(LockKey, StringComparison.Ordinal) =>
             Reply($$""" "kvs":[{{LockRow}}],"count":"1" """),
         "/v3/kv/range" => Reply($$""" "kvs":[{{Row}}],"count":"1" """),
-        "/v3/changes/list" when !request.Body.Contains("\"3\"", StringComparison.Ordinal) =>
-            Reply($$""" "changes":[{"revision":"4","events":[{"kv":{{Row}} }] }] """),
+        "/v3/changes/list" => Reply($$""" "changes":[{"revision":"1","events":[{"kv":{{Row}} }] }] """),
         "/v3/lease/grant" => Reply(""" "ID":"1","TTL":"600" """),
         "/v3/kv/txn" when request.Body.Contains(LockKey, StringComparison.Ordinal) =>
             Reply($""" "responses":[{LockRead},{LockRead}] """),
