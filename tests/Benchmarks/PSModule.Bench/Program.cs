@@ -129,24 +129,29 @@ void InFiles()
 
 void ManyKeys()
 {
+    // This host has only the engine, which lacks cmdlets such as Select-Object and Copy-Item.
+    const string Newest = "do { Get-KvChange many/ | ForEach-Object { $last = $_; break } } while ($false)";
+    const string Items = "$null = $ExecutionContext.InvokeProvider.Item";
     (string Name, string Script)[] commands =
     [
         ("Import-KvKey", "$null = Import-KvKey $a -Prefix many/"),
         ("Sync-KvKey", "Sync-KvKey $b many/ -Delete"),
-        ("Undo-KvChange", "Get-KvChange many/ | Select-Object -First 1 | Undo-KvChange"),
+        ("Undo-KvChange", $"{Newest}; $last | Undo-KvChange"),
         ("Sync-KvKey -OutPlan", "$null = Sync-KvKey $b many/ -Delete -OutPlan \"$b.plan\""),
         ("Sync-KvKey -Plan", "Sync-KvKey -Plan \"$b.plan\"; $synced = (Get-KvKey many/k1).ModRevision"),
         ("Copy-KvKey", "Copy-KvKey many/ copied/ -Prefix"),
         ("Rename-KvKey", "Rename-KvKey many/ renamed/ -Prefix"),
         ("Restore-KvKey", "Restore-KvKey many/ -Revision $synced -Confirm:$false"),
-        ("Copy-Item", "Copy-Item bench:/many bench:/second -Recurse"),
-        ("Move-Item", "Move-Item bench:/second bench:/third"),
+        ("Copy-Item", $"{Items}.Copy('bench:/many', 'bench:/second', $true, 'CopyTargetContainer')"),
+        ("Move-Item", $"{Items}.Move('bench:/second', 'bench:/third')"),
         ("Remove-KvKey", "Remove-KvKey third/k?* -Force"),
     ];
-    Run(warm, "Remove-KvKey * -Force; $null = New-PSDrive bench KvStore ''");
-    using var node = Process.GetProcessById((int)Run(warm, "(Get-KvNode bench-n1).ProcessId")[0].BaseObject);
-    // The first round compiles the code.
-    foreach (var (count, isShown) in new[] { (2_000, false), (2_000, true), (20_000, true) })
+    Run(warm, "Remove-KvKey * -Force; $null = Connect-KvCluster $connection.Endpoint -Drive bench");
+    var id = (int)Run(warm, "(Get-KvNode -Path $a).Pid", folder)[0].BaseObject;
+    using var node = Process.GetProcessById(id);
+    // The sizes take turns. The median leaves out the compiler's work in the first rounds.
+    List<(string Name, double Milliseconds)> samples = [];
+    foreach (var count in Enumerable.Repeat<int[]>([2_000, 20_000], 7).SelectMany(static sizes => sizes))
     {
         var (first, second) = (Path.Combine(folder, "first.env"), Path.Combine(folder, "second.env"));
         File.WriteAllLines(first, Enumerable.Range(0, count).Select(static i => $"k{i}=first{i}"));
@@ -156,13 +161,15 @@ void ManyKeys()
             GC.Collect();
             var before = CpuTime();
             Run(warm, script, first, second);
-            if (isShown)
-            {
-                Show($"CPU time of {name}, {count} keys", (CpuTime() - before).TotalMilliseconds, "ms");
-            }
+            samples.Add(($"CPU time of {name}, {count} keys", (CpuTime() - before).TotalMilliseconds));
         }
 
         Run(warm, "Remove-KvKey * -Force");
+    }
+
+    foreach (var same in samples.GroupBy(static one => one.Name, static one => one.Milliseconds))
+    {
+        Show(same.Key, Median([.. same]), "ms");
     }
 
     TimeSpan CpuTime()
