@@ -121,11 +121,11 @@ export function makeTree(onpick, signal) {
     return result;
   }
 
-  /** Reloads the visible rows. Returns the oldest revision that it has read. */
   function hasKeys() {
     return root?.items.length > 0;
   }
 
+  /** Reloads the visible rows. Returns the oldest revision that it has read. */
   function refresh() {
     return inTurn(reloadVisible);
   }
