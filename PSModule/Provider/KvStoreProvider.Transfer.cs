@@ -115,7 +115,7 @@ public sealed partial class KvStoreProvider
     {
         var (from, to, rows) = (item.Folder, target.Folder, SelectedKeys(item, recurse));
         var hasContents = rows.Exists(row => row.Key.Length >= from.Length);
-        if (isMove && hasContents && to.Take(from.Length).SequenceEqual(from))
+        if (isMove && hasContents && KeyBytes.Begins(to, from))
         {
             throw Invalid($"The folder '{item.Text}' cannot be moved into itself.");
         }
@@ -127,16 +127,16 @@ public sealed partial class KvStoreProvider
             revisions.Clear();
         }
 
-        var pairs = rows.ConvertAll(row =>
-            (row.Key, row.Key.Length < from.Length ? target.Key : [.. to, .. row.Key.Skip(from.Length)]));
-        CheckTargets(target, hasContents, pairs, revisions);
-        if (pairs.Count == 0)
+        var renamings = rows.ConvertAll(row => new Renaming(
+            row.Key,
+            row.Key.Length < from.Length ? target.Key : KeyBytes.ReplacePrefix(row.Key, from.Length, to)));
+        CheckTargets(target, hasContents, renamings, revisions);
+        if (renamings.Count == 0)
         {
             return;
         }
 
         var writes = ShouldProcess(item, $"{(isMove ? "Move" : "Copy")} to {target.Text}");
-        var renamings = pairs.ConvertAll(static pair => new Renaming(pair.Key, pair.Item2));
         var written = Write(item, renamings, isMove, writes);
         foreach (var row in written.Select(static d => d.After).OfType<KeyValue>())
         {
@@ -153,8 +153,8 @@ public sealed partial class KvStoreProvider
         {
             return Send(item, async (client, call) =>
             {
-                var (writer, transfer) =
-                    (client.NewWriter(maySplit: false), new KeyTransfer(client.Core, isMove, Force));
+                var writer = client.NewWriter(maySplit: false);
+                var transfer = new KeyTransfer(client.Core, isMove, Force);
                 if (writes)
                 {
                     return await writer.WriteAsync(PlanAsync, call).ConfigureAwait(false);
@@ -175,8 +175,7 @@ public sealed partial class KvStoreProvider
     }
 
     /// <summary>Refuses an item that would overwrite a key.</summary>
-    private void CheckTargets(
-        ItemPath target, bool recurse, List<(byte[] From, byte[] To)> pairs, SortedSet<long> revisions)
+    private void CheckTargets(ItemPath target, bool recurse, List<Renaming> pairs, SortedSet<long> revisions)
     {
         var sources = new HashSet<string>(pairs.Select(static pair => KvText.Decode(pair.From)));
         var targets = new HashSet<string>(pairs.Select(static pair => KvText.Decode(pair.To)));

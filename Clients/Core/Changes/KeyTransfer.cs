@@ -22,13 +22,14 @@ internal sealed class KeyTransfer(ClusterClient client, bool isMove, bool mayRep
         var named = await reader.ReadKeysAsync(renamings.Where(one => !one.IsPrefix).Select(one => one.From))
             .ConfigureAwait(false);
         var byKey = named.ToDictionary(row => KvText.Decode(row.Key));
-        List<(KeyValue Source, byte[] To)> pairs = [];
+        List<Pair> pairs = [];
         foreach (var (from, to, isPrefix) in renamings)
         {
             if (isPrefix)
             {
                 var rows = await reader.ReadAsync(KeyBytes.PrefixRange(from)).ConfigureAwait(false);
-                if (MaySplit && to.Length > from.Length && rows.Find(row => Begins(row.Key, to)) is { } inner)
+                if (MaySplit && to.Length > from.Length
+                    && rows.Find(row => KeyBytes.Begins(row.Key, to)) is { } inner)
                 {
                     var message = "The destination is inside the source, and already has the key "
                         + $"'{KvText.Decode(inner.Key)}'. An interrupted command may have written it, so "
@@ -39,11 +40,12 @@ internal sealed class KeyTransfer(ClusterClient client, bool isMove, bool mayRep
                 // The new name of one key may be the name of another, which must be written first if the
                 // change is split.
                 var ordered = rows.OrderBy(row => to.Length > from.Length ? -row.Key.Length : row.Key.Length);
-                pairs.AddRange(ordered.Select(row => (row, (byte[])[.. to, .. row.Key.Skip(from.Length)])));
+                pairs.AddRange(
+                    ordered.Select(row => new Pair(row, KeyBytes.ReplacePrefix(row.Key, from.Length, to))));
             }
             else if (byKey.TryGetValue(KvText.Decode(from), out var row))
             {
-                pairs.Add((row, to));
+                pairs.Add(new(row, to));
             }
             else
             {
@@ -53,29 +55,27 @@ internal sealed class KeyTransfer(ClusterClient client, bool isMove, bool mayRep
         }
 
         Claims = [.. pairs.Select(pair => pair.Source).Where(LockQueue.IsClaim).Select(row => row.Key)];
-        pairs.RemoveAll(pair => LockQueue.IsClaim(pair.Source) || pair.Source.Key.SequenceEqual(pair.To));
+        pairs.RemoveAll(pair => LockQueue.IsClaim(pair.Source) || pair.OldName == pair.NewName);
         return Plan(pairs, await reader.ReadKeysAsync(pairs.Select(pair => pair.To)).ConfigureAwait(false));
     }
 
-    private static bool Begins(byte[] key, byte[] prefix) => key.Take(prefix.Length).SequenceEqual(prefix);
-
-    private KeyChange Plan(List<(KeyValue Source, byte[] To)> pairs, List<KeyValue> stored)
+    private KeyChange Plan(List<Pair> pairs, List<KeyValue> stored)
     {
         var existing = stored.ToDictionary(row => KvText.Decode(row.Key));
-        HashSet<string> vacated = isMove ? [.. pairs.Select(pair => KvText.Decode(pair.Source.Key))] : [];
-        HashSet<string> written = [.. pairs.Select(pair => KvText.Decode(pair.To))];
-        Dictionary<string, KeyValue> sources = [];
+        HashSet<string> vacated = isMove ? [.. pairs.Select(pair => pair.OldName)] : [];
+        HashSet<string> written = isMove ? [.. pairs.Select(pair => pair.NewName)] : [];
+        Dictionary<string, Pair> planned = new(pairs.Count);
         List<Difference> differences = [];
-        foreach (var (source, to) in pairs)
+        foreach (var pair in pairs)
         {
-            var name = KvText.Decode(to);
-            if (sources.TryGetValue(name, out var other))
+            var (source, name) = (pair.Source, pair.NewName);
+            if (planned.TryGetValue(name, out var other))
             {
-                RequireSame(source, other, name);
+                RequireSameSource(pair, other);
                 continue;
             }
 
-            sources[name] = source;
+            planned[name] = pair;
             if (existing.TryGetValue(name, out var replaced) && !mayReplace && !vacated.Contains(name))
             {
                 throw client.Fail(
@@ -87,8 +87,9 @@ internal sealed class KeyTransfer(ClusterClient client, bool isMove, bool mayRep
                     });
             }
 
-            differences.Add(new(replaced, new() { Key = to, Value = source.Value, Lease = source.Lease }));
-            if (isMove && written.Add(KvText.Decode(source.Key)))
+            var copy = new KeyValue { Key = pair.To, Value = source.Value, Lease = source.Lease };
+            differences.Add(new(replaced, copy));
+            if (isMove && written.Add(pair.OldName))
             {
                 differences.Add(new(source, null));
             }
@@ -97,14 +98,21 @@ internal sealed class KeyTransfer(ClusterClient client, bool isMove, bool mayRep
         return new(differences);
     }
 
-    private void RequireSame(KeyValue source, KeyValue other, string destination)
+    private void RequireSameSource(Pair pair, Pair other)
     {
-        if (!source.Key.SequenceEqual(other.Key))
+        if (pair.OldName != other.OldName)
         {
             var message =
-                $"The keys '{KvText.Decode(other.Key)}' and '{KvText.Decode(source.Key)}' would both "
-                + $"become '{destination}'.";
+                $"The keys '{other.OldName}' and '{pair.OldName}' would both become '{pair.NewName}'.";
             throw ChangeWriter.Conflict(client, message, null);
         }
+    }
+
+    /// <summary>A key and its destination.</summary>
+    private sealed record Pair(KeyValue Source, byte[] To)
+    {
+        public string OldName { get; } = KvText.Decode(Source.Key);
+
+        public string NewName { get; } = KvText.Decode(To);
     }
 }

@@ -28,6 +28,17 @@ internal static class KeyBytes
 
     public static byte[] Append(byte[] key, string suffix) => [.. key, .. Encoding.UTF8.GetBytes(suffix)];
 
+    public static bool Begins(byte[] key, byte[] prefix) => key.Take(prefix.Length).SequenceEqual(prefix);
+
+    /// <summary>Returns a key with another prefix in place of its first bytes.</summary>
+    public static byte[] ReplacePrefix(byte[] key, int length, byte[] prefix)
+    {
+        var replaced = new byte[prefix.Length + key.Length - length];
+        prefix.CopyTo(replaced, 0);
+        Array.Copy(key, length, replaced, prefix.Length, key.Length - length);
+        return replaced;
+    }
+
     /// <summary>Returns the first key with a prefix.</summary>
     public static byte[] PrefixStart(byte[] prefix) => prefix.Length == 0 ? Open : prefix;
 
