@@ -18,6 +18,9 @@ internal sealed record KeyChange(IReadOnlyList<Difference> Differences)
     /// <summary>Whether the keys are written in any state.</summary>
     public bool IsUnconditional { get; init; }
 
+    /// <summary>The number of keys that the change leaves out, because their leases have ended.</summary>
+    public int Skipped { get; init; }
+
     /// <summary>Returns the limit that a change of this size exceeds; null if there is none.</summary>
     public static string? ExceededLimit(long keys, long bytes)
     {

@@ -46,8 +46,8 @@ internal static class KeyRestore
         }
 
         var alive = await LivingLeasesAsync(client, differences, call).ConfigureAwait(false);
-        differences.RemoveAll(one => !alive.Contains(one.After?.Lease ?? 0));
-        return new(differences);
+        var skipped = differences.RemoveAll(one => !alive.Contains(one.After?.Lease ?? 0));
+        return new(differences) { Skipped = skipped };
     }
 
     /// <summary>Returns those leases of the second states that still exist, and 0 for no lease.</summary>

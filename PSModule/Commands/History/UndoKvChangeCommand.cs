@@ -73,6 +73,11 @@ public sealed class UndoKvChangeCommand : ChangeCommandBase
             await writer.RequireUnchangedAsync(planned, call).ConfigureAwait(false);
             return planned;
         });
+        if (change.Skipped > 0)
+        {
+            WriteWarning($"Keys skipped because their leases have ended: {change.Skipped}.");
+        }
+
         Apply(
             new(change, $"the state before revision {undone.Revision}", change.Differences.Count, PassThru));
     }

@@ -238,8 +238,9 @@ Describe 'The records of changes' {
         Set-KvKey "${folder}instance" up -LeaseId $lease.LeaseId
         Remove-KvKey $folder -Prefix -Force
         $lease | Remove-KvLease
-        Get-KvChange $folder | Select-Object -First 1 | Undo-KvChange
+        Get-KvChange $folder | Select-Object -First 1 | Undo-KvChange -WarningVariable warned 3>$null
         Get-Text $folder | Should -Be "${folder}b=2", "${folder}c=3"
+        "$warned" | Should -BeLike '*leases have ended: 1.'
     }
 
     It 'are not silently empty for a folder without its slash' {
