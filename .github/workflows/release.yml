@@ -1,4 +1,4 @@
-# Keep all logic in scripts. The tests in tests/EndToEnd/Compat/Packaging read this file and run its steps.
+# Keep all logic in scripts. The tests in tests/EndToEnd/Server.Tests/Packaging read this file and run its steps.
 name: Release
 
 on:

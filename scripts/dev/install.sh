@@ -174,7 +174,7 @@ install_clients() {
   # Installing the package would start it on this machine.
   [ -e $keyring ] || packages debian-archive-keyring
   [ -x artifacts/haproxy/usr/sbin/haproxy ] || unpack artifacts/haproxy bookworm haproxy liblua5.3-0 libopentracing-c-wrapper0 libopentracing1
-  for client in tests/EndToEnd/Compat/OtherClients/{NpmEtcd3,NodeEtcd}; do
+  for client in tests/EndToEnd/Server.Tests/OtherClients/{NpmEtcd3,NodeEtcd}; do
     [ "$client/node_modules/.package-lock.json" -nt "$client/package-lock.json" ] ||
       npm ci --prefix "$client" --ignore-scripts --no-audit --no-fund --loglevel error
   done

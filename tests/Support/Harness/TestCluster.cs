@@ -29,7 +29,7 @@ internal sealed class TestCluster : IDisposable
 
     private static TestCluster Plan(int count, string scheme, string[] flags)
     {
-        var directory = System.IO.Directory.CreateTempSubdirectory("kv-compat-").FullName;
+        var directory = System.IO.Directory.CreateTempSubdirectory("kv-test-").FullName;
         var ports = Ports.Free(count * 2);
         var initial = string.Join(',', Enumerable.Range(0, count).Select(i => $"n{i + 1}={scheme}://127.0.0.1:{ports[count + i]}"));
         var nodes = Enumerable.Range(0, count)

@@ -40,20 +40,20 @@ internal static class Tools
     public static string Python => Find("PYTHON", "/usr/bin/python3", "apt-get install python3-etcd");
 
     /// <summary>The test program for python3-etcd.</summary>
-    public static string PythonProgram { get; } = Path.Combine(Root, "tests/EndToEnd/Compat/OtherClients/PythonEtcd/walk.py");
+    public static string PythonProgram { get; } = Path.Combine(Root, "tests/EndToEnd/Server.Tests/OtherClients/PythonEtcd/walk.py");
 
     /// <summary>The test program for npm's node-etcd, next to its packages.</summary>
-    public static string NodeEtcdProgram { get; } = Path.Combine(Root, "tests/EndToEnd/Compat/OtherClients/NodeEtcd/walk.js");
+    public static string NodeEtcdProgram { get; } = Path.Combine(Root, "tests/EndToEnd/Server.Tests/OtherClients/NodeEtcd/walk.js");
 
     /// <summary>Debian 13's etcdutl (3.5), which reads and restores snapshots.</summary>
     public static string EtcdUtl => Find(
         "ETCDUTL", Path.Combine(Root, "artifacts/etcd/etcdutl"), "run scripts/dev/install.sh etcd");
 
     /// <summary>The test programs for npm's etcd3, next to its packages.</summary>
-    public static string NpmPrograms { get; } = Path.Combine(Root, "tests/EndToEnd/Compat/OtherClients/NpmEtcd3");
+    public static string NpmPrograms { get; } = Path.Combine(Root, "tests/EndToEnd/Server.Tests/OtherClients/NpmEtcd3");
 
     /// <summary>Test programs for gRPC clients that do not need npm packages.</summary>
-    public static string GrpcClients { get; } = Path.Combine(Root, "tests/EndToEnd/Compat/OtherClients/GrpcClients");
+    public static string GrpcClients { get; } = Path.Combine(Root, "tests/EndToEnd/Server.Tests/OtherClients/GrpcClients");
 
     /// <summary>The class path of Debian's grpc-java and its dependencies.</summary>
     public static string GrpcJavaPackages => string.Join(

@@ -72,7 +72,7 @@ internal sealed class Suites(IReadOnlyList<Tier> chosen)
 
         // All builds of the programs share intermediate files.
         ("product", Computing, new("programs", BuildPrograms)),
-        ("packages", Computing, new("release", "tests/EndToEnd/Compat/Packaging/make-packages.sh") { Queue = "programs" }),
+        ("packages", Computing, new("release", "tests/EndToEnd/Server.Tests/Packaging/make-packages.sh") { Queue = "programs" }),
         ("native-build", Computing, new("native-programs", "scripts/build-native.sh") { Queue = "programs" }),
         ("chart", Computing, new("images", $"{Chart}/make-images.sh") { Queue = "programs" }),
         ("windows", Computing, new("windows-programs", $"{Wine}/build.sh") { Queue = "programs" }),
@@ -98,18 +98,18 @@ internal sealed class Suites(IReadOnlyList<Tier> chosen)
             "Remoting", "Certificates", "Cluster", "Disasters", "Drill", "Replacement", "Years")),
         ("shells", Clusters, InShell("Pester-7.2", "pwsh72")),
         ("shells", Clusters, InShell("Pester-7.4", "pwsh74")),
-        Live("interop", "Compat", "-interop"),
-        Live("system packages", "Compat", "-root", isRoot: true),
+        Live("interop", "Server.Tests", "-interop"),
+        Live("system packages", "Server.Tests", "-root", isRoot: true),
         Live("system", "PSModule.Tests", "-root", isRoot: true),
         Live("system", "Client.Tests", "-root", isRoot: true),
         ("extended", Clusters, new("Pester-extended", [.. Pester, "-Tier", "extended"])),
         ("on-windows", Clusters, new("Windows", [.. Pester, "tests/EndToEnd/Windows"]) { Queue = "Pester-extended" }),
         ("standard", Clusters, new("Pester", [.. Pester, "-Tier", "standard"])),
-        Live("standard extended faults", "Compat"),
+        Live("standard extended faults", "Server.Tests"),
         Live("extended faults", "PSModule.Tests"),
         ("windows", Clusters, UnderWine("EndToEnd/Pester")),
         ("windows", Clusters, UnderWine("EndToEnd/Windows")),
-        ("windows", Clusters, UnderWine("EndToEnd/Compat")),
+        ("windows", Clusters, UnderWine("EndToEnd/Server.Tests")),
         ("windows", Clusters, UnderWine("EndToEnd/Ctl.CSharp.Tests")),
         ("windows", Clusters, UnderWine("Unit/Node.CSharp.Tests")),
         ("windows", Clusters, UnderWine("Simulation/Node.Simulation", "-method", "*.A_seed_is_*", "-method", "*.Seeds_that_once_failed_pass")),
@@ -122,7 +122,7 @@ internal sealed class Suites(IReadOnlyList<Tier> chosen)
         ("native", Clusters, OnMachines("Remoting-builds", "Builds")),
 
         ("system", Alone, Xunit("tests/EndToEnd/Torture", "", Of("system")) with { IsRoot = true, TunesNodes = false }),
-        ("faults interop", Alone, Xunit("tests/EndToEnd/Compat", "-alone", $"{Of("faults interop")}&Runs=alone", "xUnit.ParallelizeTestCollections=false")),
+        ("faults interop", Alone, Xunit("tests/EndToEnd/Server.Tests", "-alone", $"{Of("faults interop")}&Runs=alone", "xUnit.ParallelizeTestCollections=false")),
         // These mostly wait for leases, so several classes run side by side.
         ("faults interop packages", Alone, Xunit("tests/EndToEnd/Client.Tests", "-alone", $"{Of("faults interop packages")}&Runs=alone", Threads(2))),
         ("interop", Alone, Xunit("tests/EndToEnd/PSModule.Tests", "-interop", Of("interop"))),
@@ -195,7 +195,7 @@ internal sealed class Suites(IReadOnlyList<Tier> chosen)
         (tiers, Computing, Xunit($"tests/{project}", "", Of(tiers)));
 
     private (string, Phase, Job) Live(string tiers, string project, string suffix = "", bool isRoot = false) =>
-        (tiers, Clusters, Xunit($"tests/EndToEnd/{project}", suffix, $"{Of(tiers)}&Runs!=alone", Threads(project == "Compat" ? 4 : 2)) with { IsRoot = isRoot });
+        (tiers, Clusters, Xunit($"tests/EndToEnd/{project}", suffix, $"{Of(tiers)}&Runs!=alone", Threads(project == "Server.Tests" ? 4 : 2)) with { IsRoot = isRoot });
 
     /// <summary>Returns the filter for those of the tiers that were chosen.</summary>
     private string Of(string tiers) => $"({string.Join('|', chosen.Where(tier => tiers.Split(' ').Contains(tier.Name)).Select(tier => $"({tier.Filter})"))})";

@@ -1,4 +1,4 @@
-using Compat;
+using ServerTests;
 
 namespace Kv.Ctl.Tests.Comparison;
 
