@@ -65,8 +65,9 @@ if ($ResultPath) {
 # Do not touch the user's own local clusters.
 $env:KV_CLUSTER_HOME = Join-Path ([System.IO.Path]::GetTempPath()) "kv-specs-$PID"
 # Other suites may run at the same time, so take the ports from their allocator.
-if ($isDesktop) { Add-Type -Path "$harness/Ports.cs" -ReferencedAssemblies System.Core }
-else { Add-Type -Path "$harness/Ports.cs" -CompilerOptions '-langversion:5' }
+$sources = "$harness/Ports.cs", "$harness/Relay.cs"
+if ($isDesktop) { Add-Type -Path $sources -ReferencedAssemblies System.Core }
+else { Add-Type -Path $sources -CompilerOptions '-langversion:5' }
 [Kv.PowerShell.Model.KvNode].Assembly.GetType('Kv.PowerShell.Local.FreePorts').GetProperty('Source').SetValue(
     $null, [Harness.Ports].GetMethod('Free').CreateDelegate([Func[int, int[]]]))
 # A busy machine must not cause elections or timeouts, and backups need not wait.

@@ -49,7 +49,7 @@ public sealed class ChangeTests(SharedServer server)
     public async Task A_change_whose_response_is_lost_succeeds_once(bool isModule)
     {
         await _kv.SyncPrefixAsync(_folder + "a/", Values(300));
-        using var relay = Relay.To(server.Server.Endpoint);
+        using var relay = FaultyRelay.To(server.Server.Endpoint);
         using var kv = Patient.Client($"Endpoints={relay.Url}");
         using var shell = isModule ? ModuleDriver.Connect(new([relay.Url])) : null;
         relay.MutesLargeRequests = true;

@@ -74,7 +74,7 @@ public sealed class HostingTests(SharedServer server)
     public async Task Settings_outlast_an_outage_which_the_health_check_reports()
     {
         await _kv.PutAsync("outage/Color", "blue");
-        using var relay = Relay.To(server.Server.Endpoint);
+        using var relay = FaultyRelay.To(server.Server.Endpoint);
         relay.IsCut = true;
         var (connection, brief, clock) =
             (Patient.Settings($"Endpoints={relay.Url}"), TimeSpan.FromMilliseconds(100), new SkippingClock());
@@ -153,7 +153,7 @@ public sealed class HostingTests(SharedServer server)
     [Fact]
     public async Task Another_default_client_does_not_hide_an_outage()
     {
-        using var relay = Relay.To(server.Server.Endpoint);
+        using var relay = FaultyRelay.To(server.Server.Endpoint);
         relay.IsCut = true;
         var builder = CreateBuilder($"Endpoints={relay.Url};Timeout=0.05");
         builder.Configuration["ConnectionStrings:other"] = server.ConnectionString;

@@ -100,7 +100,7 @@ public sealed class KeyTests(SharedServer server)
     [Fact]
     public async Task A_silent_first_endpoint_gets_no_write()
     {
-        using var silent = Relay.To(server.Server.Endpoint);
+        using var silent = FaultyRelay.To(server.Server.Endpoint);
         silent.IsCut = true;
         using var kv = Patient.Client($"Endpoints={silent.Url},{server.Server.Endpoint}");
         Assert.True(await kv.TryCreateAsync("second", ""));

@@ -46,8 +46,6 @@ public sealed class Lineage : IAsyncLifetime
 
     internal sealed record Store(string Url, ulong Id, string Folder)
     {
-        public int Port => new Uri(Url).Port;
-
         /// <summary>Writes a profile for this cluster, and returns its setting for a connection
         /// string.</summary>
         public string Profile(params string[] endpoints)
@@ -58,7 +56,7 @@ public sealed class Lineage : IAsyncLifetime
         }
 
         /// <summary>Returns an address that leads to this cluster until the test redirects it.</summary>
-        public Relay Address() => Relay.To(Url);
+        public FaultyRelay Address() => FaultyRelay.To(Url);
 
         public async Task<bool> HasAsync(string key, string login = "")
         {

@@ -24,7 +24,7 @@ public sealed class ProfileTests(Lineage clusters) : IClassFixture<Lineage>
         await kv.PingAsync();
         foreach (var successor in new[] { Successor, clusters.SecondSuccessor })
         {
-            address.Redirect(successor.Port);
+            address.Redirect(successor.Url);
             await Task.WhenAll(Enumerable.Range(0, 10).Select(_ => kv.PingAsync()));
             await kv.PutAsync(_key, "");
             Assert.True(await successor.HasAsync(_key));
@@ -71,14 +71,14 @@ public sealed class ProfileTests(Lineage clusters) : IClassFixture<Lineage>
     [Fact]
     public async Task A_copy_is_no_mismatch_while_another_endpoint_is_down()
     {
-        using var address = new Relay(Ports.FreeOne(), Ports.FreeOne());
+        using var address = FaultyRelay.To(Nowhere());
         using var connection = new Transport.Connection(
             KvClientOptions.Parse(Patient.Settings(Original.Profile(clusters.Copy.Url, address.Url)))
                 .ToSettings());
         var (member, errors) = await connection.Core.Members.SearchAsync();
         Assert.Null(member);
         Assert.False(errors.All(connection.Core.Cluster.IsUnrelated));
-        address.Redirect(Original.Port);
+        address.Redirect(Original.Url);
         Assert.Equal(address.Url, (await connection.ConnectAsync()).Text);
     }
 
@@ -90,7 +90,7 @@ public sealed class ProfileTests(Lineage clusters) : IClassFixture<Lineage>
         using var kv = log.Connect(Patient.Settings(Original.Profile(address.Url)));
         await kv.PingAsync();
 
-        address.Redirect(Original.Port);
+        address.Redirect(Original.Url);
         var reading = kv.PingAsync();
         await log.WhenLoggedAsync($"The member at {address.Url} failed");
         var writing = kv.PutAsync(_key, "");
@@ -98,7 +98,7 @@ public sealed class ProfileTests(Lineage clusters) : IClassFixture<Lineage>
             () => writing.IsCompleted || address.Connections > 25,
             "the client has tried more often than for a copy");
 
-        address.Redirect(Successor.Port);
+        address.Redirect(Successor.Url);
         await Task.WhenAll(reading, writing);
         Assert.Equal((true, false), (await Successor.HasAsync(_key), await Original.HasAsync(_key)));
     }
@@ -107,7 +107,7 @@ public sealed class ProfileTests(Lineage clusters) : IClassFixture<Lineage>
     public async Task A_load_balancer_may_also_lead_to_the_replaced_cluster_and_to_a_copy()
     {
         using var balancer = Original.Address();
-        balancer.Redirect(Original.Port, Successor.Port, Original.Port);
+        balancer.Redirect(Original.Url, Successor.Url, Original.Url);
         using var kv = Patient.Client(Original.Profile(balancer.Url));
         for (var wrong = 0; wrong < 8; wrong++)
         {
@@ -115,7 +115,7 @@ public sealed class ProfileTests(Lineage clusters) : IClassFixture<Lineage>
             await kv.PutAsync($"{_key}/{wrong}", "");
             Assert.True(await Successor.HasAsync($"{_key}/{wrong}"));
             balancer.Redirect(
-                [clusters.Copy.Port, .. Enumerable.Repeat(Original.Port, wrong), Successor.Port]);
+                [clusters.Copy.Url, .. Enumerable.Repeat(Original.Url, wrong), Successor.Url]);
         }
     }
 
@@ -130,11 +130,11 @@ public sealed class ProfileTests(Lineage clusters) : IClassFixture<Lineage>
         await successor.ProtectAsync("new");
 
         // The successor is down, so the client settles on the replaced cluster.
-        address.Redirect(Ports.FreeOne());
+        address.Redirect(Nowhere());
         using var kv = Patient.Client($"{original.Profile(original.Url, address.Url)};{Login}");
         Assert.Contains(
             "authentication failed", (await Assert.ThrowsAsync<KvException>(() => kv.PingAsync())).Message);
-        address.Redirect(successor.Port);
+        address.Redirect(successor.Url);
         await kv.PutAsync(_key, "");
         Assert.True(await successor.HasAsync(_key, Login));
 
@@ -147,11 +147,11 @@ public sealed class ProfileTests(Lineage clusters) : IClassFixture<Lineage>
         // A client with a token of the replaced cluster reads the current password for its new login.
         var file = Path.Combine(original.Folder, "password");
         await File.WriteAllTextAsync(file, "old");
-        address.Redirect(original.Port);
+        address.Redirect(original.Url);
         using var running = Patient.Client($"{original.Profile(address.Url)};User=root;PasswordFile={file}");
         Assert.Null(await running.GetAsync(_key));
         await File.WriteAllTextAsync(file, "new");
-        address.Redirect(successor.Port);
+        address.Redirect(successor.Url);
         Assert.NotNull(await running.GetAsync(_key));
     }
 
@@ -163,7 +163,7 @@ public sealed class ProfileTests(Lineage clusters) : IClassFixture<Lineage>
         using var kv = Patient.Client(Original.Profile(address.Url));
         await kv.PingAsync();
 
-        address.Redirect(clusters.Copy.Port);
+        address.Redirect(clusters.Copy.Url);
         await Eventually.Holds(
             async () => await Record.ExceptionAsync(() => kv.PingAsync()) is not null,
             "the client notices the change");
@@ -171,7 +171,7 @@ public sealed class ProfileTests(Lineage clusters) : IClassFixture<Lineage>
         Assert.StartsWith("the profile is for cluster", refusal.Message);
         Assert.False(await clusters.Copy.HasAsync(_key));
 
-        address.Redirect(clusters.Copy.Port, clusters.Copy.Port, Original.Port);
+        address.Redirect(clusters.Copy.Url, clusters.Copy.Url, Original.Url);
         await kv.PutAsync(_key, "");
         Assert.True(await Original.HasAsync(_key));
     }
@@ -219,4 +219,6 @@ public sealed class ProfileTests(Lineage clusters) : IClassFixture<Lineage>
     public void A_file_without_endpoints_is_refused() => Assert.Contains(
         "is not a profile from Export-KvProfile: it has no endpoints",
         Assert.Throws<ArgumentException>(() => new KvClient(Original.Profile())).Message);
+
+    private static string Nowhere() => $"http://127.0.0.1:{Ports.FreeOne()}";
 }

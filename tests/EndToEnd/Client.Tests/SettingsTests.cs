@@ -130,7 +130,7 @@ public sealed class SettingsTests(SharedServer server) : IDisposable
     private async Task StartDuringOutageAsync(TimeSpan? timeout, string seconds)
     {
         await _kv.PutAsync("late/Color", "blue");
-        using var relay = Relay.To(server.Server.Endpoint);
+        using var relay = FaultyRelay.To(server.Server.Endpoint);
         relay.IsCut = true;
         var cut = Patient.Settings($"Endpoints={relay.Url}");
         using var log = new TestLog();

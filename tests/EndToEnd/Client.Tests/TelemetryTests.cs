@@ -30,7 +30,7 @@ public sealed class TelemetryTests(SharedServer server)
         using var meter = metrics.Build();
 
         // Other tests run at the same time, so this client has its own port and its own trace.
-        using var relay = Relay.To(server.Server.Endpoint);
+        using var relay = FaultyRelay.To(server.Server.Endpoint);
         var port = new Uri(relay.Url).Port;
         using var log = new TestLog();
         using var kv = log.Connect(Patient.Settings($"Endpoints={relay.Url}"));

@@ -43,7 +43,7 @@ public sealed class WebFactoryTests(SharedServer server)
     public async Task Settings_follow_a_connection_string_that_a_later_source_overrides()
     {
         await server.Client.PutAsync("moved/Color", "blue");
-        using var relay = Faults.Relay.To(server.Server.Endpoint);
+        using var relay = FaultyRelay.To(server.Server.Endpoint);
         var builder = HostingTests.CreateBuilder(Patient.Settings($"Endpoints={relay.Url}"));
         builder.AddKvConfiguration("kv", "moved/", configure: options => options.FailoverTimeout *= 2);
         Assert.Equal("blue", builder.Configuration["Color"]);

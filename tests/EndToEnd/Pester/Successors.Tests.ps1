@@ -3,7 +3,6 @@
 BeforeAll {
     . "$PSScriptRoot/common.ps1"
     Get-KvConnection | Disconnect-KvCluster
-    if (-not ('SpecBalancer' -as [type])) { Add-Type -Path "$PSScriptRoot/SpecBalancer.cs" }
 
     # Starts a cluster of one node, and returns a connection without a profile. The key "where" has its name.
     function Start-Cluster([string] $Name, [string[]] $Replaces) {
@@ -36,7 +35,7 @@ Describe 'A profile' -Tag Extended {
         $first, $second, $third, $copy | ForEach-Object { $urls[$_.ClusterName] = $_.Endpoint[0] }
     }
 
-    BeforeEach { $balancer = [SpecBalancer]::new($urls.first) }
+    BeforeEach { $balancer = [Harness.Relay]::new($urls.first) }
 
     AfterEach { $balancer.Dispose() }
 
@@ -78,11 +77,11 @@ Describe 'A profile' -Tag Extended {
 
     It 'keeps an open connection away from the old cluster once it has reached the successor' {
         $connection = Connect-KvCluster (New-Profile $first $balancer.Url)
-        $balancer.LeadTo($urls.second)
+        $balancer.Redirect($urls.second)
         Wait-SpecSuccess { Test-KvKey where } | Should -BeTrue
         (Get-KvConnection -Default).ClusterId | Should -Be $second.ClusterId
 
-        $balancer.LeadTo($urls.first)
+        $balancer.Redirect($urls.first)
         Wait-Spec { -not (Test-KvConnection) }
         { Set-KvKey lost 1 } | Should-FailOnce KvClusterMismatch
         Test-KvKey lost -Connection $first | Should -BeFalse
@@ -91,7 +90,7 @@ Describe 'A profile' -Tag Extended {
 
     It 'takes no revision for -AsOf from another cluster' {
         $null = Connect-KvCluster (New-Profile $first $balancer.Url)
-        $balancer.LeadTo($urls.copy)
+        $balancer.Redirect($urls.copy)
         Wait-Spec { -not (Test-KvConnection) }
         { Get-KvKey where -AsOf (Get-Date).AddDays(-1) } | Should -Throw '*belongs to cluster*'
     }
@@ -100,7 +99,7 @@ Describe 'A profile' -Tag Extended {
         $imported = Import-KvProfile (New-Profile $first $balancer.Url) piped
         $connection = $imported | Connect-KvCluster
         $status = Get-KvClusterStatus
-        $balancer.LeadTo($urls.copy)
+        $balancer.Redirect($urls.copy)
         foreach ($item in $imported, $connection, $status) {
             { $item | Connect-KvCluster } | Should -Throw -ErrorId 'KvClusterMismatch,*'
         }
@@ -114,7 +113,7 @@ Describe 'A profile' -Tag Extended {
     }
 
     It 'finds the successor behind a load balancer that also leads to the old cluster' {
-        $balancer.LeadTo(($urls.first, $urls.first, $urls.second))
+        $balancer.Redirect(($urls.first, $urls.first, $urls.second))
         $connection = Connect-KvCluster (New-Profile $first $balancer.Url)
         $connection.ClusterId | Should -Be $second.ClusterId
 
@@ -135,7 +134,7 @@ Describe 'A profile' -Tag Extended {
     ) {
         $lease = New-KvLease 600 -Connection $second
         $connection = Connect-KvCluster (New-Profile $first $balancer.Url)
-        $balancer.LeadTo($urls.second)
+        $balancer.Redirect($urls.second)
         $null = Connect-KvCluster "$TestDrive/test.kvprofile"
         $connection.ClusterId | Should -Be $first.ClusterId
         & $_
@@ -150,7 +149,7 @@ Describe 'A profile' -Tag Extended {
         $path = New-Profile $first $balancer.Url lasting
         $before = Connect-KvCluster $path -Drive lasting
         $item, $key = (Get-Item lasting:/app/a), (Get-KvKey app/b)
-        $balancer.LeadTo($urls.second)
+        $balancer.Redirect($urls.second)
         $null = Connect-KvCluster $path
 
         (Get-KvKey where -Connection lasting).Value | Should -Be second
@@ -163,7 +162,7 @@ Describe 'A profile' -Tag Extended {
 
     It 'is not needed to continue with any cluster at the same address' {
         $connection = Connect-KvCluster $balancer.Url
-        $balancer.LeadTo($urls.copy)
+        $balancer.Redirect($urls.copy)
         (Wait-SpecSuccess { Get-KvKey where }).Value | Should -Be copy
         $connection.ClusterId | Should -Be $copy.ClusterId
     }
@@ -178,7 +177,7 @@ Describe 'A profile' -Tag Extended {
         }
 
         $root = [pscredential]::new('root', $password)
-        $balancer.LeadTo(($urls.first, $urls.second))
+        $balancer.Redirect(($urls.first, $urls.second))
         foreach ($endpoints in ($urls.first, $urls.second), ($urls.second, $urls.first), $balancer.Url) {
             $null = Connect-KvCluster (New-Profile $first $endpoints) -Credential $root 3>$null
             (Get-KvKey where).Value | Should -Be second
@@ -192,7 +191,7 @@ Describe 'A local cluster that is restored in place with other members' -Tag Ext
         $nodes = New-KvCluster moved -Count 2 3>$null | Start-KvNode -PassThru
         $plain = $nodes | Connect-KvCluster
         $oldId = $plain.HexClusterId
-        $tunnel = [SpecBalancer]::new($nodes[0].ClientUrl)
+        $tunnel = [Harness.Relay]::new($nodes[0].ClientUrl)
         $path = New-Profile $plain (@($nodes.ClientUrl) + $tunnel.Url)
         $open = Connect-KvCluster $path -NoDefault
         Set-KvKey color blue

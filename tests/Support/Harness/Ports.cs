@@ -1,4 +1,4 @@
-// scripts/dev/test-module.ps1 compiles this file on its own, as C# 5, because Windows PowerShell has no newer
+// scripts/dev/test-module.ps1 also compiles this file, as C# 5, because Windows PowerShell has no newer
 // compiler.
 using System;
 using System.Collections.Generic;

@@ -6,7 +6,7 @@ namespace Kv.Client.Tests.Faults;
 public abstract class FaultyCluster(bool isEtcd, bool isCompany = false) : IAsyncLifetime
 {
     private readonly TestCluster _cluster = TestCluster.PlanSecure(3, Elections.AsShipped);
-    private readonly Dictionary<Server, (Relay Relay, int Port)> _peers = [];
+    private readonly Dictionary<Server, (FaultyRelay Relay, int Port)> _peers = [];
     private readonly Dictionary<string, int> _healthPorts = [];
     private Access _direct = null!;
     private string[] _tls = [];
@@ -36,7 +36,7 @@ public abstract class FaultyCluster(bool isEtcd, bool isCompany = false) : IAsyn
             var port = Ports.FreeOne();
             _healthPorts[member.ClientUrl] = Ports.FreeOne();
             member.Program = isEtcd ? Tools.Etcd : null;
-            _peers[member] = (new Relay(new Uri(member.PeerUrl).Port, port), port);
+            _peers[member] = (new(new Uri(member.PeerUrl).Port, $"http://127.0.0.1:{port}"), port);
         }
 
         await Task.WhenAll(Members.Select(StartAsync));

@@ -79,7 +79,7 @@ public sealed class LargeChangeTests(ITestOutputHelper output) : IDisposable
     public async Task A_change_of_10_MiB_over_5_megabits_causes_no_election_and_loses_no_lock()
     {
         const int Count = 10_240;
-        var relays = Array.ConvertAll(_cluster.Nodes, node => Relay.To(node.PeerUrl));
+        var relays = Array.ConvertAll(_cluster.Nodes, node => FaultyRelay.To(node.PeerUrl));
         try
         {
             var members = string.Join(

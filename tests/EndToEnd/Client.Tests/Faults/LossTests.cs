@@ -44,8 +44,8 @@ public abstract class LossTests(FaultyCluster cluster) : IAsyncLifetime
     public async Task A_write_whose_response_is_lost_is_not_repeated()
     {
         var leader = await cluster.LeaderAsync();
-        using var one = Relay.To(leader.ClientUrl);
-        using var other = Relay.To(leader.ClientUrl);
+        using var one = FaultyRelay.To(leader.ClientUrl);
+        using var other = FaultyRelay.To(leader.ClientUrl);
         using var clients = cluster.Connect([one.Url, other.Url]);
         foreach (var client in clients)
         {
@@ -66,7 +66,7 @@ public abstract class LossTests(FaultyCluster cluster) : IAsyncLifetime
     public async Task After_a_compaction_while_disconnected_a_watch_fails_and_a_view_reloads()
     {
         var leader = await cluster.LeaderAsync();
-        using var relay = Relay.To(leader.ClientUrl);
+        using var relay = FaultyRelay.To(leader.ClientUrl);
         using var clients = cluster.Connect([relay.Url]);
         await using var view = await WatchAsync(clients, "compacted/");
 

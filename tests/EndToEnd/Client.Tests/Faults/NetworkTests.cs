@@ -15,7 +15,7 @@ public sealed class NetworkTests
         using var cluster = await TestCluster.StartAsync(1);
         using var near = Patient.Client($"Endpoints={cluster.Endpoints}");
         await Task.WhenAll(Enumerable.Range(0, 70).Select(i => near.PutAsync($"large/{i}", new byte[200_000])));
-        using var relay = Relay.To(cluster.Endpoints);
+        using var relay = FaultyRelay.To(cluster.Endpoints);
         relay.BytesPerSecond = 2_000_000;
         using var far = new KvClient($"Endpoints={relay.Url};Timeout=5");
         using var shell = ModuleDriver.Connect(new([relay.Url]));

@@ -6,7 +6,7 @@ namespace Kv.Client.Tests.Faults;
 public sealed class OutageTests(SharedServer server) : IDisposable
 {
     private readonly KvClient _admin = server.Client;
-    private readonly Relay _relay = Relay.To(server.Server.Endpoint);
+    private readonly FaultyRelay _relay = FaultyRelay.To(server.Server.Endpoint);
     private readonly TestLog _log = new();
 
     public void Dispose()

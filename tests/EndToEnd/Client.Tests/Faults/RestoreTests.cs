@@ -19,7 +19,7 @@ public sealed class RestoreTests : IAsyncLifetime
     private readonly ConcurrentDictionary<string, string> _shellKeys = [];
     private readonly List<string> _replaced = [];
     private TestLog _log = null!;
-    private Relay _relay = null!;
+    private FaultyRelay _relay = null!;
     private KvView _view = null!;
     private IConfigurationRoot _settings = null!;
     private PowerShell _shell = null!;
@@ -33,7 +33,7 @@ public sealed class RestoreTests : IAsyncLifetime
     {
         Own(_cluster);
         _log = Own(new TestLog());
-        _relay = Own(Relay.To(Member.ClientUrl));
+        _relay = Own(FaultyRelay.To(Member.ClientUrl));
         await Member.Start().WhenReadyAsync();
         await KvCtl.RunAsync($"--endpoints={Member.ClientUrl}", "user", "add", "root:pw");
         await KvCtl.RunAsync($"--endpoints={Member.ClientUrl}", "auth", "enable");
@@ -112,7 +112,7 @@ public sealed class RestoreTests : IAsyncLifetime
     {
         var successor = Own(TestCluster.Plan(1, "--bcrypt-cost=4")).Nodes[0];
         // The module would drop the old member's own URL from its endpoints.
-        await FollowAsync(new Access([_relay.Url, Own(Relay.To(successor.ClientUrl)).Url]));
+        await FollowAsync(new Access([_relay.Url, Own(FaultyRelay.To(successor.ClientUrl)).Url]));
         await ChangeAsync();
         var replaces = $"--replaces-clusters={await ClusterIdAsync()}";
         Member.Kill();

@@ -20,7 +20,7 @@ public sealed class SnapshotResumeTests : IAsyncLifetime, IDisposable
     private readonly FaultDisk _disk = new();
     private TestMember _sender = null!;
     private TestMember _receiver = null!;
-    private CuttingRelay _link = null!;
+    private Harness.FaultyRelay _link = null!;
     private StoreState _state = Small;
     private StoreState? _received;
     private Action<HttpContext> _onUpload = _ => { };
@@ -66,7 +66,7 @@ public sealed class SnapshotResumeTests : IAsyncLifetime, IDisposable
         Assert.Equal(valueBytes > 1_024, _received!.DiskBytes > 0);
         Assert.Single(_sender.OmittedValues);
         Assert.Single(_receiver.Handler.Snapshots);
-        Assert.InRange(_link.Cuts, storeBytes / CutAfter, int.MaxValue);
+        Assert.InRange(_link.Breaks, storeBytes / CutAfter, int.MaxValue);
     }
 
     [Fact]
@@ -218,10 +218,10 @@ public sealed class SnapshotResumeTests : IAsyncLifetime, IDisposable
         await StartAsync(isSilent: false, adjust);
         _link.NextLimit = () => CutAfter;
         _link.StaysDown = true;
-        _link.BeforeCut =
+        _link.BeforeBreak =
             () => Eventually.Holds(() => !_receiver.Handler.Snapshots.IsEmpty, "the transfer begins");
         var sending = SendAsync();
-        await Eventually.Holds(() => _link.Cuts > 0, "the link is cut");
+        await Eventually.Holds(() => _link.Breaks > 0, "the link is cut");
         return sending;
     }
 
@@ -242,8 +242,9 @@ public sealed class SnapshotResumeTests : IAsyncLifetime, IDisposable
             return true;
         };
         await _receiver.ServeAsync();
-        _link = new CuttingRelay(_receiver.Url) { IsSilent = isSilent };
-        _sender.Transport.SetPeers([new PeerAddress(2, [_link.Url])]);
+        _link = Harness.FaultyRelay.To(_receiver.Url.OriginalString);
+        _link.LeavesHalfOpen = isSilent;
+        _sender.Transport.SetPeers([new PeerAddress(2, [new(_link.Url)])]);
 
         PeerOptions Patient(PeerOptions options) =>
             (adjust?.Invoke(options) ?? options) with { WriteTimeout = Eventually.Patience };
