@@ -1,4 +1,3 @@
-using System.Globalization;
 using Harness;
 
 namespace Load;
@@ -6,31 +5,17 @@ namespace Load;
 /// <summary>A running kvnode under load, with its own process and directory.</summary>
 internal sealed class LoadNode : IDisposable
 {
-    private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("kv-load-");
+    private readonly TestCluster _cluster = TestCluster.Plan(1, "--log-level", "warn");
     private readonly HttpClient _http = new();
     private readonly ServerProcess _process;
 
-    private LoadNode()
-    {
-        var ports = Ports.Free(2);
-        Url = $"http://127.0.0.1:{ports[0]}";
-        PeerUrl = $"http://127.0.0.1:{ports[1]}";
-        _process = ServerProcess.Start(Tools.KvNode,
-        [
-            "--data-dir", Path.Combine(_directory.FullName, "data"), "--log-level", "warn",
-            "--listen-client-urls", Url, "--advertise-client-urls", Url,
-            "--listen-peer-urls", PeerUrl,
-        ]);
-    }
+    private LoadNode() => _process = _cluster.Nodes[0].Start();
 
-    public string Url { get; }
+    public string Url => _cluster.Nodes[0].ClientUrl;
 
-    public string PeerUrl { get; }
+    public string PeerUrl => _cluster.Nodes[0].PeerUrl;
 
-    /// <summary>The current resident memory in bytes.</summary>
-    public long ResidentBytes => long.Parse(
-        File.ReadLines($"/proc/{_process.Pid}/status").First(line => line.StartsWith("VmRSS:", StringComparison.Ordinal))
-            .Split(' ', StringSplitOptions.RemoveEmptyEntries)[1], CultureInfo.InvariantCulture) * 1024;
+    public long ResidentBytes => _process.ResidentBytes;
 
     public TimeSpan ProcessorTime => _process.ProcessorTime;
 
@@ -69,8 +54,7 @@ internal sealed class LoadNode : IDisposable
 
     public void Dispose()
     {
-        _process.Dispose();
+        _cluster.Dispose();
         _http.Dispose();
-        _directory.Delete(recursive: true);
     }
 }

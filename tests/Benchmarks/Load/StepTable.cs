@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Globalization;
 using Harness;
 
 namespace Load;
@@ -52,11 +51,6 @@ internal sealed class StepTable(string unit)
         var rate = amount == 0 ? "" : $"{amount / seconds / (unit == "MB" ? 1e6 : 1):N0}";
         times.Sort();
         string At(double share) => times.Count == 0 ? "" : $"{times[(int)((times.Count - 1) * share)]:F2}";
-        Console.WriteLine($"| {what,-33} | {seconds,6:F1} | {rate,9} | {At(0.5),7} | {At(0.99),7} | {At(1),7} | {PeakBytes(node) / 1_000_000,10:N0} |");
+        Console.WriteLine($"| {what,-33} | {seconds,6:F1} | {rate,9} | {At(0.5),7} | {At(0.99),7} | {At(1),7} | {node.Process!.PeakBytes / 1_000_000,10:N0} |");
     }
-
-    /// <summary>The largest resident memory of the node's process since its start.</summary>
-    private static long PeakBytes(Node node) => long.Parse(
-        File.ReadLines($"/proc/{node.Process!.Pid}/status").First(line => line.StartsWith("VmHWM:", StringComparison.Ordinal))
-            .Split(' ', StringSplitOptions.RemoveEmptyEntries)[1], CultureInfo.InvariantCulture) * 1024;
 }

@@ -10,9 +10,17 @@ internal sealed class Node : IDisposable
     public Node(
         string name, string directory, string scheme, int clientPort, int peerPort, string initialCluster,
         params string[] flags)
+        : this(
+            name, Path.Combine(directory, name), $"{scheme}://127.0.0.1:{clientPort}",
+            $"{scheme}://127.0.0.1:{peerPort}", initialCluster, flags)
     {
-        (Name, DataDirectory, ClientUrl) = (name, Path.Combine(directory, name), $"{scheme}://127.0.0.1:{clientPort}");
-        PeerUrl = $"{scheme}://127.0.0.1:{peerPort}";
+    }
+
+    public Node(
+        string name, string dataDirectory, string clientUrl, string peerUrl, string initialCluster,
+        string[] flags)
+    {
+        (Name, DataDirectory, ClientUrl, PeerUrl) = (name, dataDirectory, clientUrl, peerUrl);
         _flags =
         [
             "--name", name, "--data-dir", DataDirectory,
@@ -43,6 +51,20 @@ internal sealed class Node : IDisposable
 
     /// <summary>Additional environment variables.</summary>
     public Dictionary<string, string> Environment { get; } = [];
+
+    /// <summary>Creates the members of a new cluster on loopback, without starting them.</summary>
+    public static Node[] PlanCluster(int count, string directory, string scheme, string[] flags)
+    {
+        var ports = Ports.Free(count * 2);
+        var names = Enumerable.Range(1, count).Select(number => $"n{number}").ToList();
+        var initial =
+            string.Join(',', names.Select((name, i) => $"{name}={scheme}://127.0.0.1:{ports[count + i]}"));
+        return
+        [
+            .. names.Select(
+                (name, i) => new Node(name, directory, scheme, ports[i], ports[count + i], initial, flags)),
+        ];
+    }
 
     /// <summary>Starts the node without waiting.</summary>
     /// <param name="more">Additional flags for this start only.</param>
@@ -84,5 +106,10 @@ internal sealed class Node : IDisposable
 
     public void Kill() => Process?.Kill();
 
-    public void Dispose() => Process?.Dispose();
+    /// <summary>Kills its process. It can be started again.</summary>
+    public void Dispose()
+    {
+        Process?.Dispose();
+        Process = null;
+    }
 }

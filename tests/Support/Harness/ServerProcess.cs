@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
+using System.Globalization;
 
 namespace Harness;
 
@@ -61,6 +62,19 @@ internal sealed class ServerProcess : IDisposable
             return _process.TotalProcessorTime;
         }
     }
+
+    /// <summary>The current resident memory. This and the other counters need Linux.</summary>
+    public long ResidentBytes => 1024 * ReadCounter("status", "VmRSS:");
+
+    /// <summary>The resident memory without mapped files, such as the program, which the system can drop and
+    /// read again.</summary>
+    public long PrivateBytes => 1024 * ReadCounter("status", "RssAnon:");
+
+    /// <summary>The largest resident memory since the start.</summary>
+    public long PeakBytes => 1024 * ReadCounter("status", "VmHWM:");
+
+    /// <summary>The bytes that it has sent to the disk.</summary>
+    public long WrittenBytes => ReadCounter("io", "write_bytes:");
 
     /// <summary>Starts a program without waiting.</summary>
     public static ServerProcess Start(
@@ -126,6 +140,14 @@ internal sealed class ServerProcess : IDisposable
         {
             NodeLogs.Keep(Path.Combine(_dataDirectory, "member"), _evidence);
         }
+    }
+
+    private long ReadCounter(string file, string name)
+    {
+        var line = File.ReadLines($"/proc/{Pid}/{file}")
+            .First(line => line.StartsWith(name, StringComparison.Ordinal));
+        return long.Parse(
+            line.Split(' ', StringSplitOptions.RemoveEmptyEntries)[1], CultureInfo.InvariantCulture);
     }
 
     /// <summary>Writes each line at once, because a test that hangs is killed.</summary>

@@ -30,11 +30,7 @@ internal sealed class TestCluster : IDisposable
     private static TestCluster Plan(int count, string scheme, string[] flags)
     {
         var directory = System.IO.Directory.CreateTempSubdirectory("kv-test-").FullName;
-        var ports = Ports.Free(count * 2);
-        var initial = string.Join(',', Enumerable.Range(0, count).Select(i => $"n{i + 1}={scheme}://127.0.0.1:{ports[count + i]}"));
-        var nodes = Enumerable.Range(0, count)
-            .Select(i => new Node($"n{i + 1}", directory, scheme, ports[i], ports[count + i], initial, count > 1 ? [Elections.Rare, .. flags] : flags))
-            .ToArray();
+        var nodes = Node.PlanCluster(count, directory, scheme, count > 1 ? [Elections.Rare, .. flags] : flags);
         return new TestCluster(directory, nodes);
     }
 

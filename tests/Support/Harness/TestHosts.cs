@@ -64,6 +64,9 @@ internal sealed class TestHosts : IDisposable
 
     public static string AddressOf(int host) => $"172.17.8.{101 + host}";
 
+    /// <summary>Returns the <see cref="Node.Launcher"/> of a node on a host.</summary>
+    public string[] LauncherOf(int host) => ["/usr/sbin/ip", "netns", "exec", _names[host]];
+
     /// <summary>Starts a program on a host.</summary>
     public ServerProcess Start(int host, string program, string[] arguments, IReadOnlyDictionary<string, string>? environment = null) =>
         ServerProcess.Start("/usr/sbin/ip", ["netns", "exec", _names[host], program, .. arguments], environment);

@@ -19,7 +19,7 @@ internal sealed class Idle(Contender contender) : Experiment
         var (used, begun) = (cluster.CpuTime, Stopwatch.GetTimestamp());
         Thread.Sleep(5 * time);
         var cpu = (cluster.CpuTime - used) / Stopwatch.GetElapsedTime(begun);
-        return new Outcome([start, 100 * cpu, cluster.Members[0].ResidentBytes / 1e6]);
+        return new Outcome([start, 100 * cpu, cluster.Members[0].Process.ResidentBytes / 1e6]);
     }
 
     public override void Dispose()

@@ -14,24 +14,15 @@ internal sealed class Cluster : IDisposable
         (Program, Folder, Login) = (program, folder, login);
         Directory.CreateDirectory(folder);
         Security = login == Login.None ? null : new Security(program, folder, login);
-        var scheme = Security is null ? "http" : "https";
-        var ports = Ports.Free(2 * count);
-        var peers = string.Join(',', Enumerable.Range(0, count).Select(i => $"m{i}={scheme}://127.0.0.1:{ports[2 * i + 1]}"));
-        Members =
-        [
-            .. Enumerable.Range(0, count).Select(i =>
-            {
-                var (client, peer) = ($"{scheme}://127.0.0.1:{ports[2 * i]}", $"{scheme}://127.0.0.1:{ports[2 * i + 1]}");
-                var data = Path.Combine(folder, $"m{i}");
-                return new Server(program, data, Security?.AddressOf(ports[2 * i]) ?? new IPEndPoint(IPAddress.Loopback, ports[2 * i]),
-                [
-                    "--name", $"m{i}", "--data-dir", data, "--log-level", "warn",
-                    "--listen-client-urls", client, "--advertise-client-urls", client,
-                    "--listen-peer-urls", peer, "--initial-advertise-peer-urls", peer,
-                    "--initial-cluster", peers, .. Security?.ServerFlags ?? [], .. more,
-                ]);
-            }),
-        ];
+        var nodes = Node.PlanCluster(
+            count, folder, Security is null ? "http" : "https",
+            ["--log-level", "warn", .. Security?.ServerFlags ?? [], .. more]);
+        Members = Array.ConvertAll(nodes, node =>
+        {
+            node.Program = program;
+            var port = new Uri(node.ClientUrl).Port;
+            return new Server(node, Security?.AddressOf(port) ?? new IPEndPoint(IPAddress.Loopback, port));
+        });
     }
 
     public string Program { get; }
@@ -53,13 +44,13 @@ internal sealed class Cluster : IDisposable
     /// <summary>The CPU time of all members until they were ready.</summary>
     public TimeSpan CpuTimeOfStart { get; private set; }
 
-    public long WrittenBytes => Members.Sum(member => member.WrittenBytes);
+    public long WrittenBytes => Members.Sum(member => member.Process.WrittenBytes);
 
     /// <summary>The mean resident memory of the members.</summary>
-    public double MegabytesEach => Members.Average(member => member.ResidentBytes) / 1e6;
+    public double MegabytesEach => Members.Average(member => member.Process.ResidentBytes) / 1e6;
 
     /// <summary>The mean private memory of the members.</summary>
-    public double PrivateMegabytesEach => Members.Average(member => member.PrivateBytes) / 1e6;
+    public double PrivateMegabytesEach => Members.Average(member => member.Process.PrivateBytes) / 1e6;
 
     /// <summary>Starts all members and waits until they are ready.</summary>
     public void Start()

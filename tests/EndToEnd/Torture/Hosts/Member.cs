@@ -14,26 +14,26 @@ internal sealed class Member : IDisposable
     /// <summary>Several file systems, because they behave differently when they are full.</summary>
     private static readonly string[] FileSystems = ["xfs", "btrfs", "ext4"];
 
-    private readonly TestHosts _hosts;
-    private readonly string[] _flags;
+    private readonly Node _node;
     private int _starts;
 
-    private Member(TestHosts hosts, int host, string[] flags, string log, SmallDisk disk, Interposer system)
+    private Member(Node node, int host, string log, SmallDisk disk, Interposer system)
     {
-        (_hosts, Host, _flags, LogFile, Disk, System) = (hosts, host, flags, log, disk, system);
+        (_node, Host, LogFile, Disk, System) = (node, host, log, disk, system);
         Client = new Client(ClientUrl, AuthorityFile is null ? null : TestCertificates.Trusting(AuthorityFile));
     }
 
     public int Host { get; }
 
-    public string Name => NameOf(Host);
+    public string Name => _node.Name;
 
-    public string ClientUrl => ClientUrlOf(Host, _flags);
+    public string ClientUrl => _node.ClientUrl;
 
     /// <summary>The authority of both ports; null without TLS.</summary>
-    public string? AuthorityFile => _flags.SkipWhile(flag => flag != "--peer-trusted-ca-file").ElementAtOrDefault(1);
+    public string? AuthorityFile =>
+        _node.Flags.SkipWhile(flag => flag != "--peer-trusted-ca-file").ElementAtOrDefault(1);
 
-    public string PeerUrl => PeerUrlOf(Host, _flags);
+    public string PeerUrl => _node.PeerUrl;
 
     /// <summary>The kvnode for its next start.</summary>
     public string Program { get; set; } = Tools.KvNode;
@@ -58,7 +58,7 @@ internal sealed class Member : IDisposable
 
     public Endpoint Endpoint => new(Name, Client);
 
-    public ServerProcess? Process { get; private set; }
+    public ServerProcess? Process => _node.Process;
 
     /// <summary>True if the process has exited unexpectedly.</summary>
     public bool HasCrashed => Process is { HasExited: true };
@@ -74,19 +74,22 @@ internal sealed class Member : IDisposable
     public static async Task<Member> MakeAsync(TestHosts hosts, int host, int voters, string directory, string library, string[] moreFlags)
     {
         var name = NameOf(host);
+        var initial = Enumerable.Range(0, voters).Union([host])
+            .Select(i => $"{NameOf(i)}={PeerUrlOf(i, moreFlags)}");
         string[] flags =
         [
-            "--name", name, "--data-dir", Path.Combine(directory, name, "data"),
-            "--listen-client-urls", ClientUrlOf(host, moreFlags), "--advertise-client-urls", ClientUrlOf(host, moreFlags),
-            "--listen-peer-urls", PeerUrlOf(host, moreFlags), "--initial-advertise-peer-urls", PeerUrlOf(host, moreFlags),
-            "--initial-cluster", string.Join(',', Enumerable.Range(0, voters).Union([host]).Select(i => $"{NameOf(i)}={PeerUrlOf(i, moreFlags)}")),
-
             // Creates several snapshots per round, and members that need one.
             "--snapshot-count", "3000", "--experimental-snapshot-catchup-entries", "300", "--experimental-watch-progress-notify-interval", "1s",
             .. moreFlags,
         ];
+        var node = new Node(
+            name, Path.Combine(directory, name, "data"), ClientUrlOf(host, flags), PeerUrlOf(host, flags),
+            string.Join(',', initial), flags)
+        {
+            Launcher = hosts.LauncherOf(host),
+        };
         return new Member(
-            hosts, host, flags, Path.Combine(directory, $"{name}.log"),
+            node, host, Path.Combine(directory, $"{name}.log"),
             await SmallDisk.MountAsync(FileSystems[host % FileSystems.Length], Path.Combine(directory, name), DiskBytes),
             new Interposer(library, Path.Combine(directory, $"{name}.orders")));
     }
@@ -96,15 +99,26 @@ internal sealed class Member : IDisposable
     public void Start(string? joins = null)
     {
         Started = DateTime.UtcNow;
+        _node.Program = IsEtcd ? Tools.Etcd : Program;
+        _node.Environment.Clear();
         // With the default sizes, this workload moves hardly any value to a file. So two of three processes use small ones.
-        var environment = new Dictionary<string, string>(System.Environment) { ["KVNODE_SMALL_FILES"] = (Host + _starts++) % 3 == 0 ? "0" : "1" };
-        string[] flags = [.. _flags, .. OwnFlags];
-        Process = _hosts.Start(
-            Host, IsEtcd ? Tools.Etcd : Program,
-            JoinHosts is not null ? [.. flags, "--join", JoinHosts]
-                : joins is null ? flags
-                : [.. flags, "--initial-cluster", joins, "--initial-cluster-state", "existing"],
-            IsEtcd ? null : environment);
+        _node.Environment["KVNODE_SMALL_FILES"] = (Host + _starts++) % 3 == 0 ? "0" : "1";
+        foreach (var (name, value) in System.Environment.Where(_ => !IsEtcd))
+        {
+            _node.Environment[name] = value;
+        }
+
+        string[] joining = [];
+        if (JoinHosts is not null)
+        {
+            joining = ["--join", JoinHosts];
+        }
+        else if (joins is not null)
+        {
+            joining = ["--initial-cluster", joins, "--initial-cluster-state", "existing"];
+        }
+
+        _node.Start([.. OwnFlags, .. joining]);
     }
 
     /// <summary>Counts the lines with this text in the logs of all its processes.</summary>
@@ -141,7 +155,7 @@ internal sealed class Member : IDisposable
     }
 
     /// <summary>Deletes all its data.</summary>
-    public void Wipe() => Directory.Delete(Path.Combine(Disk.Directory, "data"), recursive: true);
+    public void Wipe() => _node.Wipe();
 
     public void Dispose()
     {
@@ -165,8 +179,7 @@ internal sealed class Member : IDisposable
         {
             how(process);
             File.AppendAllText(LogFile, $"--- process {process.Pid}, begun {Started:HH:mm:ss.fff}\n{process.Log}\n");
-            process.Dispose();
-            Process = null;
+            _node.Dispose();
         }
     }
 }
