@@ -29,8 +29,8 @@ case "${1:-}" in
   load)
     [ -n "${KVNODE:-}" ] || "$root/scripts/build.sh" >&2
     "$root/scripts/dev/install.sh" etcd >&2
-    build Load
-    exec dotnet "$program" "${@:2}"
+    build Bench
+    exec dotnet "$program" "$@"
     ;;
   --help)
     sed -n '2,6s/^# //p' "$0"

@@ -2,7 +2,13 @@
 using Bench;
 using Bench.Report;
 using Bench.Rows;
+using Bench.Scenarios;
 using Bench.Servers;
+
+if (args is ["load", .. var scenario])
+{
+    return await ScenarioCommand.RunAsync(scenario);
+}
 
 var root = args[0];
 try

@@ -30,7 +30,8 @@ internal sealed class TestCluster : IDisposable
     private static TestCluster Plan(int count, string scheme, string[] flags)
     {
         var directory = System.IO.Directory.CreateTempSubdirectory("kv-test-").FullName;
-        var nodes = Node.PlanCluster(count, directory, scheme, count > 1 ? [Elections.Rare, .. flags] : flags);
+        var nodes =
+            Node.PlanCluster(count, directory, scheme, count > 1 ? [Elections.Rare, .. flags] : flags);
         return new TestCluster(directory, nodes);
     }
 

@@ -27,9 +27,9 @@ internal sealed class FilledStore : Experiment
             KeyFiller.Fill(poller, [.. Enumerable.Range(0, 4).Select(_ => poller.Connect(Server.Client))], Family, keys, valueBytes);
         }
 
-        _peak = Server.PeakBytes / 1e6;
+        _peak = Server.Process.PeakBytes / 1e6;
         Thread.Sleep(Rest);
-        _written = Server.ResidentBytes / 1e6;
+        _written = Server.Process.ResidentBytes / 1e6;
     }
 
     private Server Server => _cluster.Members[0];
@@ -44,7 +44,7 @@ internal sealed class FilledStore : Experiment
         var start = Stopwatch.GetElapsedTime(from).TotalSeconds;
         CountKeys();
         Thread.Sleep(Rest);
-        return new Outcome([_peak, _written, Server.ResidentBytes / 1e6, disk, start]);
+        return new Outcome([_peak, _written, Server.Process.ResidentBytes / 1e6, disk, start]);
     }
 
     public override void Dispose() => _cluster.Dispose();

@@ -33,7 +33,8 @@ internal sealed class Contender(string name, string program, string folder, int 
         var cluster = new Cluster(program, data, members, login, hasBackup ? [.. arguments, "--backup-to", data + "-copy"] : arguments);
         _started.Add(cluster);
         cluster.Start();
-        OpenConsoles.Start(cluster, login == Login.None ? consoles : 0);
+        _ = OpenConsoles.RunAsync(
+            $"http://{cluster.Members[0].Client}", login == Login.None ? consoles : 0, cluster.Ended);
         return cluster;
     }
 

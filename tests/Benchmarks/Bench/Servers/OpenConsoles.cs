@@ -1,17 +1,13 @@
 namespace Bench.Servers;
 
-/// <summary>Sends the requests of open web consoles to the first member of a cluster, until the cluster ends.</summary>
+/// <summary>Sends the requests of open web consoles to a member.</summary>
 internal static class OpenConsoles
 {
+    /// <summary>The refresh interval of the console's overview.</summary>
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
 
-    public static void Start(Cluster cluster, int count)
-    {
-        for (var i = 0; i < count; i++)
-        {
-            _ = LookAsync($"http://{cluster.Members[0].Client}/console/api/cluster", cluster.Ended);
-        }
-    }
+    public static Task RunAsync(string member, int count, CancellationToken ended) => Task.WhenAll(
+        Enumerable.Range(0, count).Select(_ => LookAsync($"{member}/console/api/cluster", ended)));
 
     private static async Task LookAsync(string url, CancellationToken ended)
     {

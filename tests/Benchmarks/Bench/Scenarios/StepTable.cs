@@ -1,7 +1,8 @@
 using System.Diagnostics;
+using System.Globalization;
 using Harness;
 
-namespace Load;
+namespace Bench.Scenarios;
 
 /// <summary>Runs the steps of a load test on nodes with limited memory, and prints a row for each.</summary>
 /// <param name="unit">What the steps count, in millions per second for "MB".</param>

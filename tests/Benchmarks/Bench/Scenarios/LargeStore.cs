@@ -7,7 +7,7 @@ using Google.Protobuf;
 using Harness;
 using Mvccpb;
 
-namespace Load;
+namespace Bench.Scenarios;
 
 internal static class LargeStore
 {

@@ -5,7 +5,7 @@ using Google.Protobuf;
 using Grpc.Core;
 using Harness;
 
-namespace Load;
+namespace Bench.Scenarios;
 
 /// <summary>Puts keys at a constant rate, regardless of the response times. Each put has a due time, from which its latency is
 /// measured.</summary>

@@ -6,9 +6,9 @@ using Etcdserverpb;
 using Google.Protobuf;
 using Grpc.Core;
 using Harness;
-using static Load.LargeStore;
+using static Bench.Scenarios.LargeStore;
 
-namespace Load;
+namespace Bench.Scenarios;
 
 internal sealed class GreedyReaders(Node node, int count, CancellationToken end)
 {

@@ -1,6 +1,6 @@
 using Harness;
 
-namespace Load;
+namespace Bench.Scenarios;
 
 /// <summary>A running kvnode under load, with its own process and directory.</summary>
 internal sealed class LoadNode : IDisposable

@@ -5,7 +5,7 @@ using Etcdserverpb;
 using Google.Protobuf;
 using Harness;
 
-namespace Load;
+namespace Bench.Scenarios;
 
 internal sealed class RollingUpgrade(TestCluster cluster)
 {

@@ -4,7 +4,7 @@ using Google.Protobuf;
 using Grpc.Core;
 using Harness;
 
-namespace Load;
+namespace Bench.Scenarios;
 
 internal static class IdleWatchers
 {

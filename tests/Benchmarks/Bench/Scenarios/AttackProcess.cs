@@ -1,6 +1,6 @@
 using Harness;
 
-namespace Load;
+namespace Bench.Scenarios;
 
 /// <summary>A separate process that attacks a node until it is disposed, so that the attacks do not slow down the normal client
 /// in this process.</summary>
@@ -26,8 +26,8 @@ internal sealed class AttackProcess : IDisposable
     {
         string[] first = practice is null ? [] : [practice.Url, practice.PeerUrl];
         var process = ServerProcess.Start(
-            Path.Combine(AppContext.BaseDirectory, "Load"),
-            ["attack", $"{seconds}", $"{Attackers.Pause.TotalMilliseconds}", node.Url, node.PeerUrl, name, port, .. first]);
+            Path.Combine(AppContext.BaseDirectory, "Bench"),
+            ["load", "attack", $"{seconds}", $"{Attackers.Pause.TotalMilliseconds}", node.Url, node.PeerUrl, name, port, .. first]);
         while (!process.Log.Contains(Begun, StringComparison.Ordinal))
         {
             if (process.HasExited)

@@ -4,7 +4,7 @@ using Etcdserverpb;
 using Grpc.Net.Client;
 using Harness;
 
-namespace Load;
+namespace Bench.Scenarios;
 
 internal static class LoginStorm
 {

@@ -2,7 +2,7 @@ using System.Diagnostics;
 using Harness;
 using Kv.Client;
 
-namespace Load;
+namespace Bench.Scenarios;
 
 /// <summary>Lets clients of Kv.Client compete for one lock on three members. Each releases the lock as soon as
 /// it has it.</summary>

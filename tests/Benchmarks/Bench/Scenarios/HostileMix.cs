@@ -3,7 +3,7 @@
 using System.Diagnostics;
 using Harness;
 
-namespace Load;
+namespace Bench.Scenarios;
 
 internal static class HostileMix
 {

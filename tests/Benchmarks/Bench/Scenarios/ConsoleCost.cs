@@ -1,13 +1,14 @@
 // Measures the resource usage of open web consoles, with an idle node and with clients that put keys at the maximum rate.
 using System.Diagnostics;
 using System.Globalization;
+using Bench.Servers;
 using Etcdserverpb;
 using Google.Protobuf;
 using Harness;
 
-namespace Load;
+namespace Bench.Scenarios;
 
-internal static class OpenConsoles
+internal static class ConsoleCost
 {
     private const int Clients = 200;
 
@@ -16,9 +17,6 @@ internal static class OpenConsoles
     private const int Turns = 10;
 
     private static readonly TimeSpan Turn = TimeSpan.FromSeconds(3);
-
-    /// <summary>The refresh interval of the console's overview.</summary>
-    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
 
     public static async Task<int> RunAsync(int count)
     {
@@ -52,25 +50,14 @@ internal static class OpenConsoles
     private static async Task<(double Processor, double Puts)> MeasureAsync(LoadNode node, int consoles, Func<long> puts)
     {
         using var end = new CancellationTokenSource();
-        var open = Enumerable.Range(0, consoles).Select(_ => LookAsync(node.Url, end.Token)).ToArray();
+        var open = OpenConsoles.RunAsync(node.Url, consoles, end.Token);
         var (started, processor, done) = (Stopwatch.GetTimestamp(), node.ProcessorTime, puts());
         await Task.Delay(Turn, CancellationToken.None);
         var took = Stopwatch.GetElapsedTime(started);
         var measured = ((node.ProcessorTime - processor) / took, (puts() - done) / took.TotalSeconds);
         await end.CancelAsync();
-        await Task.WhenAll(open);
+        await open;
         return measured;
-    }
-
-    /// <summary>Sends the requests of an open overview.</summary>
-    private static async Task LookAsync(string url, CancellationToken end)
-    {
-        using var http = new HttpClient();
-        while (!end.IsCancellationRequested)
-        {
-            await http.GetStringAsync($"{url}/console/api/cluster?since={DateTimeOffset.UtcNow.ToUnixTimeSeconds() - 1}", CancellationToken.None);
-            await Task.Delay(Interval, end).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        }
     }
 
     private static async Task PutAsync(string url, int number, Action count, CancellationToken end)

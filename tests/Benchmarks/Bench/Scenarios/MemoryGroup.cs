@@ -1,4 +1,4 @@
-namespace Load;
+namespace Bench.Scenarios;
 
 /// <summary>A cgroup below that of this process, which limits the heap and the page cache of its processes together.</summary>
 internal sealed class MemoryGroup : IDisposable

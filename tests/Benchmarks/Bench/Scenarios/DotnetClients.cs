@@ -4,7 +4,7 @@ using Grpc.Core;
 using Harness;
 using Kv.Client;
 
-namespace Load;
+namespace Bench.Scenarios;
 
 /// <summary>Compares Kv.Client with dotnet-etcd, and measures how long its calls pause when a member freezes.</summary>
 internal static class DotnetClients
