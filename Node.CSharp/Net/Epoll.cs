@@ -30,9 +30,9 @@ internal sealed partial class Epoll
             throw NativeFiles.Failure(Marshal.GetLastPInvokeError());
         }
 
-        // At least two, because one thread may wait for the log's disk. With more threads than processors,
-        // requests would wait for threads that have already started on them.
-        for (var i = 0; i < Math.Max(2, Environment.ProcessorCount); i++)
+        // One more than the number of processors, because one thread may wait for the log's disk. With many more, requests would
+        // wait for threads that have already started on them.
+        for (var i = 0; i < Environment.ProcessorCount + 1; i++)
         {
             new Thread(Run) { Name = "sockets", IsBackground = true }.Start();
         }
