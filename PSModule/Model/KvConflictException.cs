@@ -23,7 +23,10 @@ public sealed class KvConflictException : KvException
     /// <param name="failure">The error of the client core.</param>
     /// <param name="progress">How far the change got; null if it has written nothing.</param>
     /// <param name="splitting">How to write a change in several revisions.</param>
-    internal static KvException Explain(KvException failure, string? progress, string splitting)
+    /// <param name="afterConflict">What to do about keys that have changed; by default, repeat the
+    /// command.</param>
+    internal static KvException Explain(
+        KvException failure, string? progress, string splitting, string? afterConflict = null)
     {
         var outcome = progress ?? "Nothing was written.";
         var current = failure.Failure?.Request is KeyValue row ? new KvKey(row, ValueForm.Text) : null;
@@ -32,7 +35,7 @@ public sealed class KvConflictException : KvException
             case FailureKind.Conflict:
                 return new KvConflictException($"{failure.Message} {outcome}", current)
                 {
-                    RecommendedAction = "Review the keys, and run the command again.",
+                    RecommendedAction = afterConflict ?? "Review the keys, and run the command again.",
                 };
             case FailureKind.KeyExists:
                 return new KvConflictException(

@@ -30,6 +30,9 @@ public abstract class ChangeCommandBase : KvConnectedCommandBase, ICommented
     [UnsetTransformation(false)]
     public SwitchParameter NonAtomic { get; set; }
 
+    /// <summary>The way out of a conflict, if repeating the command would fail again.</summary>
+    private protected virtual string? ConflictAdvice => null;
+
     private protected ChangeWriter NewWriter() => Used.Client.NewWriter(maySplit: NonAtomic);
 
     /// <summary>Runs a step of a change, and adds the outcome of the change to its errors.</summary>
@@ -42,7 +45,7 @@ public abstract class ChangeCommandBase : KvConnectedCommandBase, ICommented
         catch (KvException failure)
         {
             throw KvConflictException.Explain(
-                failure, writer.Progress, "To allow several revisions, add -NonAtomic.");
+                failure, writer.Progress, "To allow several revisions, add -NonAtomic.", ConflictAdvice);
         }
         catch (PipelineStoppedException) when (writer.Progress is { } progress)
         {

@@ -22,6 +22,9 @@ public sealed class UndoKvChangeCommand : ChangeCommandBase
 
     private protected override bool AwaitsConnection => true;
 
+    private protected override string ConflictAdvice =>
+        "To go back further than the newest change, use Restore-KvKey -Revision.";
+
     /// <summary>Only collects, so that a forgotten Select-Object does not undo the whole history.</summary>
     protected override void ProcessRecord()
     {

@@ -64,6 +64,9 @@ public sealed class SyncKvKeyCommand : KeyFileCommandBase
     [Parameter]
     public SwitchParameter PassThru { get; set; }
 
+    private protected override string? ConflictAdvice =>
+        Plan is null ? null : "Save a new plan with Sync-KvKey -OutPlan, and review it.";
+
     /// <inheritdoc/>
     protected override void BeginProcessing()
     {

@@ -116,7 +116,9 @@ Describe 'A plan' {
     ) {
         & $Change
         $before = Get-Text
-        { Sync-KvKey -Plan $plan } | Should -Throw "*'$Key'*Nothing was written*" -ErrorId 'KvConflict*'
+        $failure = { Sync-KvKey -Plan $plan } |
+            Should -Throw "*'$Key'*Nothing was written*" -ErrorId 'KvConflict*' -PassThru
+        $failure.Exception.RecommendedAction | Should -BeLike '*-OutPlan*'
         Get-Text | Should -Be $before
     }
 
@@ -251,7 +253,8 @@ Describe 'The records of changes' {
         $last = Get-KvChange $folder | Select-Object -First 1
         { Get-KvChange $folder | Undo-KvChange } | Should -Throw '*Select-Object -First 1*'
         Set-KvKey "${folder}c" 4
-        { $last | Undo-KvChange } | Should -Throw "*'${folder}c'*" -ErrorId 'KvConflict*'
+        $failure = { $last | Undo-KvChange } | Should -Throw "*'${folder}c'*" -ErrorId 'KvConflict*' -PassThru
+        $failure.Exception.RecommendedAction | Should -BeLike '*Restore-KvKey*'
         Get-Text $folder | Should -Be "${folder}b=2", "${folder}c=4"
     }
 }
