@@ -41,8 +41,10 @@ public sealed class UndoKvChangeCommand : ChangeCommandBase
     /// <inheritdoc/>
     protected override void EndProcessing()
     {
+        // A rollback that has found nothing must not look like a success.
         if (_change is not { } undone)
         {
+            End(KvValueException.InvalidArgument("No change was piped, so nothing was undone."), null);
             return;
         }
 

@@ -245,6 +245,11 @@ Describe 'The records of changes' {
         "$warned" | Should -BeLike '*leases have ended: 1.'
     }
 
+    It 'are not silently undone if none is selected' {
+        { Get-KvChange $folder | Where-Object Comment -EQ mistyped | Undo-KvChange } |
+            Should -Throw 'No change was piped*' -ErrorId 'KvArgumentInvalid*'
+    }
+
     It 'are not silently empty for a folder without its slash' {
         { Get-KvChange $folder.TrimEnd('/') } | Should-FailOnce KvKeyNotFound
     }
