@@ -49,7 +49,8 @@ internal static class MaintenanceCalls
         var status = response?.ToObject<BackupStatus>() ?? throw new KvNotFoundException(
             KvErrorId.BackupNotFound, $"The cluster makes no backups: {errors}.")
         {
-            RecommendedAction = "Run Enable-KvBackup, or start all nodes with --backup-to. New-KvCluster has the parameter -BackupTo.",
+            RecommendedAction = "For an installed cluster, run Enable-KvBackup. A local cluster gets its "
+                + "backup from New-KvCluster -BackupTo. Otherwise, give all members the setting backup-to.",
         };
         return (status.Destination.Length == 0 ? await BackupDetailsAsync(client, call).ConfigureAwait(false) : null) ?? status;
     }

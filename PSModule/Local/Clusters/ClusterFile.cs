@@ -47,6 +47,9 @@ internal sealed class ClusterFile
     /// <summary>The ids that the cluster had before restores, oldest first; null for none.</summary>
     public string[]? ReplacesClusters { get; set; }
 
+    /// <summary>The destinations of the backups before restores, oldest first; null for none.</summary>
+    public string[]? EarlierBackups { get; set; }
+
     public List<ClusterFileNode> Nodes { get; set; } = [];
 
     /// <exception cref="KvNodeException">The file is damaged or has an unknown version.</exception>

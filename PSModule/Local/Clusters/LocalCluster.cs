@@ -104,9 +104,15 @@ internal sealed class LocalCluster(string folder, ClusterFile file)
         Forget(node);
     }
 
-    /// <summary>Sets the destination of the cluster's backups for the next start of its nodes.</summary>
+    /// <summary>Sets the destination of the cluster's backups for the next start of its nodes. The previous
+    /// backup stays part of the timeline.</summary>
     public void ChangeBackup(string destination)
     {
+        if (file.BackupTo is { } previous && previous != destination)
+        {
+            file.EarlierBackups = [.. (file.EarlierBackups ?? []).Union([previous]).Except([destination])];
+        }
+
         file.BackupTo = destination;
         file.Write(Folder);
     }
@@ -175,6 +181,7 @@ internal sealed class LocalCluster(string folder, ClusterFile file)
         Certificates = Certificates,
         Discovery = file.Discovery,
         BackupTo = file.BackupTo,
+        EarlierBackups = file.EarlierBackups,
         ReplacesClusters = file.ReplacesClusters,
         Retention = file.Retention,
     };

@@ -3,6 +3,7 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
+using Kv.Node.Options;
 
 namespace Kv.PowerShell.Local;
 
@@ -27,6 +28,8 @@ internal sealed record NodeSettings(string Name, string DataDirectory, string Cl
 
     /// <summary>The destination of the cluster's backups; null for none.</summary>
     public string? BackupTo { get; init; }
+
+    public string[]? EarlierBackups { get; init; }
 
     /// <summary>The ids that the cluster had before restores, oldest first; null for none.</summary>
     public string[]? ReplacesClusters { get; init; }
@@ -60,6 +63,7 @@ internal sealed record NodeSettings(string Name, string DataDirectory, string Cl
         .. Cluster(),
         ("replaces-clusters", ReplacesClusters),
         ("backup-to", BackupTo),
+        (BackupList.Setting, EarlierBackups is null ? null : BackupList.Format(EarlierBackups)),
         ("cert-file", Certificates?.NodeFile),
         ("key-file", Certificates?.NodeKeyFile),
         ("peer-cert-file", Certificates?.PeerFile),

@@ -5,7 +5,7 @@ BeforeAll { . "$PSScriptRoot/common.ps1" }
 Describe 'A continuous backup' -Tag Extended {
     BeforeAll {
         $page = Get-Content "$PSScriptRoot/../../../docs/backups.md" -Raw
-        $undo, $list, $create, $restore = [regex]::Matches($page, '(?s)```powershell\r?\n(.*?)```') | ForEach-Object {
+        $undo, $list, $create, $restore, $return = [regex]::Matches($page, '(?s)```powershell\r?\n(.*?)```') | ForEach-Object {
             $_.Groups[1].Value.Replace('/mnt/backup/kv', "$TestDrive/backup") -replace "'[-0-9 ]*13:05'", '$time'
         }
         $ConfirmPreference = 'None'
@@ -41,6 +41,15 @@ Describe 'A continuous backup' -Tag Extended {
         Compress-KvHistory -Keep 0
         Invoke-Expression $undo 6>&1 | Should -BeLike '*(revision 2 of *Z): 0 added, 1 changed, 1 removed.'
         Get-KvKey | ForEach-Object { "$($_.Key)=$($_.Value)" } | Should -Be 'app/color=blue'
+    }
+
+    It 'returns its own cluster to an earlier time, and stays part of the timeline' {
+        Set-KvKey app/color black
+        Invoke-Expression $return 6>$null
+        $null = Connect-KvCluster prod
+        (Get-KvKey app/color).Value | Should -Be blue
+        Wait-Spec { (Invoke-Expression $list 3>$null).IsCurrent -contains $true }
+        (Invoke-Expression $list).Destination | Select-Object -Unique | Split-Path -Leaf | Should -Be backup, backup-2
     }
 
     It 'forms one timeline with the backup of a later cluster' {
