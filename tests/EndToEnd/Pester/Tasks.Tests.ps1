@@ -35,6 +35,7 @@ Describe 'Invoke-KvTask' {
         Invoke-Script $script | Should -Not -Contain continued
         (Get-KvTask $Name).State | Should -Be Failed
         (Get-KvTaskRun $Name).Error | Should -BeLike $Text
+        Get-KvTaskRun $Name | Out-String -Width 80 | Should -Match 'Machine +Error'
         (Invoke-KvTask $Name -Schedule $rarely { throw 'ran twice' }).Status | Should -Be NoAttemptsLeft
     }
 
