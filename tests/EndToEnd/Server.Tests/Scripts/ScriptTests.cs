@@ -115,6 +115,7 @@ public sealed class ScriptTests
         test "$(stat -c '%U %a' /etc/kvnode/kv.key)" = 'kvnode 600'
         cp -r plan/localhost /var/lib/kvnode
         chown -R kvnode /var/lib/kvnode
+        unset "${!ETCD_@}"
         for unit in /etc/systemd/system/kvnode.service plan/localhost/kvnode.service; do
           env -C / setpriv --reuid kvnode --regid kvnode --clear-groups $(sed -n 's/^ExecStart=//p' $unit) &
           kvnode init --cluster-key-file kv.key localhost <<<secret
