@@ -113,7 +113,7 @@ Describe 'A profile' -Tag Extended {
     }
 
     It 'finds the successor behind a load balancer that also leads to the old cluster' {
-        $balancer.Redirect(($urls.first, $urls.first, $urls.second))
+        $balancer.Redirect($urls.first, $urls.first, $urls.second)
         $connection = Connect-KvCluster (New-Profile $first $balancer.Url)
         $connection.ClusterId | Should -Be $second.ClusterId
 
@@ -177,7 +177,7 @@ Describe 'A profile' -Tag Extended {
         }
 
         $root = [pscredential]::new('root', $password)
-        $balancer.Redirect(($urls.first, $urls.second))
+        $balancer.Redirect($urls.first, $urls.second)
         foreach ($endpoints in ($urls.first, $urls.second), ($urls.second, $urls.first), $balancer.Url) {
             $null = Connect-KvCluster (New-Profile $first $endpoints) -Credential $root 3>$null
             (Get-KvKey where).Value | Should -Be second
