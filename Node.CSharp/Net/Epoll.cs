@@ -30,8 +30,8 @@ internal sealed partial class Epoll
             throw NativeFiles.Failure(Marshal.GetLastPInvokeError());
         }
 
-        // One more than the number of processors, because one thread may wait for the log's disk. With many more, requests would
-        // wait for threads that have already started on them.
+        // One more than the number of processors, because one thread may wait for the log's disk. With many
+        // more, requests would wait for threads that have already started on them.
         for (var i = 0; i < Environment.ProcessorCount + 1; i++)
         {
             new Thread(Run) { Name = "sockets", IsBackground = true }.Start();

@@ -8,21 +8,37 @@ internal static class ScenarioCommand
 {
     private const string Usage =
         """
-        usage: bench.sh load watcher [SECONDS] [PUTS PER SECOND]  a watcher that stops reading and catches up
-               bench.sh load leases [COUNT]                      many leases that expire within ten seconds
-               bench.sh load idle-watchers [COUNT]               memory of idle watchers
-               bench.sh load hostile [SECONDS] [PAUSE]           all attacks on both ports, with a pause in ms between attempts
-               bench.sh load each-attack [SECONDS] [PAUSE] [NAME]  each attack separately, or only those with NAME in their name
-               bench.sh load client [SECONDS]                    Kv.Client next to dotnet-etcd, and with a frozen member
-               bench.sh load handovers [SECONDS]                 20 clients of Kv.Client that compete for one lock
-               bench.sh load identity [SECONDS]                  calls with an identity token next to calls with a password
-               bench.sh load logins [COUNT]                      simultaneous logins while another client puts keys
-               bench.sh load growth [CLIENTS]                    a cluster with 1, 3, 5 and again 3 members while clients put keys
-               bench.sh load consoles [COUNT]                    resource usage of open web consoles, without and with load
-               bench.sh load large [GB] [MEMORY]                 more data than memory: writes, reads, a restart, a new member
-               bench.sh load readers [SECONDS] [MB] [MEMORY MiB]  large ranges, prefix deletes, watchers and stalled readers in a cgroup; needs root
-               bench.sh load keys [MILLIONS] [MEMORY] [VERSIONS]  many small keys: writes, pauses, a restart
-               bench.sh load upgrade PROGRAM                     a rolling upgrade from an older kvnode (see upgrade.sh)
+        usage: bench.sh load NAME [ARGUMENT...]
+          watcher [SECONDS] [PUTS PER SECOND]
+              a watcher that stops reading and catches up
+          leases [COUNT]
+              many leases that expire within ten seconds
+          idle-watchers [COUNT]
+              memory of idle watchers
+          hostile [SECONDS] [PAUSE]
+              all attacks on both ports, with a pause in ms between attempts
+          each-attack [SECONDS] [PAUSE] [NAME]
+              each attack separately, or only those with NAME in their name
+          client [SECONDS]
+              Kv.Client next to dotnet-etcd, and with a frozen member
+          handovers [SECONDS]
+              20 clients of Kv.Client that compete for one lock
+          identity [SECONDS]
+              calls with an identity token next to calls with a password
+          logins [COUNT]
+              simultaneous logins while another client puts keys
+          growth [CLIENTS]
+              a cluster with 1, 3, 5 and again 3 members while clients put keys
+          consoles [COUNT]
+              resource usage of open web consoles, without and with load
+          large [GB] [MEMORY]
+              more data than memory: writes, reads, a restart, a new member
+          readers [SECONDS] [MB] [MEMORY MiB]
+              large ranges, prefix deletes, watchers and stalled readers in a cgroup; needs root
+          keys [MILLIONS] [MEMORY] [VERSIONS]
+              many small keys: writes, pauses, a restart
+          upgrade PROGRAM
+              a rolling upgrade from an older kvnode (see upgrade.sh)
         """;
 
     public static async Task<int> RunAsync(string[] args)
@@ -38,12 +54,15 @@ internal static class ScenarioCommand
             case ["hostile", .. var rest]:
                 return await HostileMix.RunAsync(Number(rest, 0, 300), Number(rest, 1, 200));
             case ["each-attack", .. var rest]:
-                return await HostileMix.RunEachAsync(Number(rest, 0, 10), Number(rest, 1, 200), rest.ElementAtOrDefault(2) ?? "");
-            case ["attack", var seconds, var pause, var clients, var peers, var name, var port, .. var practice]:
+                var selection = rest.ElementAtOrDefault(2) ?? "";
+                return await HostileMix.RunEachAsync(Number(rest, 0, 10), Number(rest, 1, 200), selection);
+            case ["attack", var seconds, var pause, var clients, var peers, var name, var port, .. var rest]:
                 using (var end = new CancellationTokenSource(TimeSpan.FromSeconds(int.Parse(seconds))))
                 {
                     Attackers.Pause = TimeSpan.FromMilliseconds(int.Parse(pause));
-                    return await HostileMix.AttackAsync(new Uri(clients), new Uri(peers), name, port, [.. practice.Select(url => new Uri(url))], end.Token);
+                    var practice = rest.Select(url => new Uri(url));
+                    return await HostileMix.AttackAsync(
+                        new Uri(clients), new Uri(peers), name, port, [.. practice], end.Token);
                 }
 
             case ["client", .. var rest]:
@@ -61,7 +80,8 @@ internal static class ScenarioCommand
             case ["large", .. var rest]:
                 return await LargeStore.RunAsync(Number(rest, 0, 4), Number(rest, 1, 1));
             case ["readers", .. var rest]:
-                return await GreedyReaders.RunAsync(Number(rest, 0, 600), Number(rest, 1, 2_400), Number(rest, 2, 2_048));
+                return await GreedyReaders.RunAsync(
+                    Number(rest, 0, 600), Number(rest, 1, 2_400), Number(rest, 2, 2_048));
             case ["keys", .. var rest]:
                 return await ManyKeys.RunAsync(Number(rest, 0, 12), Number(rest, 1, 4), Number(rest, 2, 1));
             case ["upgrade", var old]:

@@ -103,9 +103,12 @@ internal sealed class Member : IDisposable
         _node.Environment.Clear();
         // With the default sizes, this workload moves hardly any value to a file. So two of three processes use small ones.
         _node.Environment["KVNODE_SMALL_FILES"] = (Host + _starts++) % 3 == 0 ? "0" : "1";
-        foreach (var (name, value) in System.Environment.Where(_ => !IsEtcd))
+        if (!IsEtcd)
         {
-            _node.Environment[name] = value;
+            foreach (var (name, value) in System.Environment)
+            {
+                _node.Environment[name] = value;
+            }
         }
 
         string[] joining = [];
