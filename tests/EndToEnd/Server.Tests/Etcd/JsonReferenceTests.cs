@@ -19,6 +19,11 @@ public sealed class JsonReferenceTests(ReferencePair pair) : IClassFixture<Refer
         "error", "details", "storageVersion", "dbSizeQuota", "downgradeInfo", "hash_revision",
     ];
 
+    /// <summary>etcd 3.5 answers a change of members before its Raft loop counts the change as applied. It
+    /// drops a second change that arrives until then, and never answers it. Any entry between them prevents
+    /// that.</summary>
+    private static readonly (string Path, string Body) ThroughTheLog = ("/v3/maintenance/alarm", "{}");
+
     [Fact]
     public async Task Requests_are_read_and_answered_alike()
     {
@@ -68,10 +73,7 @@ public sealed class JsonReferenceTests(ReferencePair pair) : IClassFixture<Refer
         .. Leases(),
         ("/v3/cluster/member/list", "{}"),
         ("/v3/cluster/member/list", """{"linearizable":true}"""),
-        ("/v3/cluster/member/promote", """{"ID":5}"""),
-        ("/v3/cluster/member/remove", """{"ID":5}"""),
-        ("/v3/cluster/member/update", """{"ID":5,"peerURLs":["http://127.0.0.1:1"]}"""),
-        ("/v3/maintenance/alarm", "{}"),
+        .. MemberChanges().SelectMany(change => new[] { change, ThroughTheLog }),
         ("/v3/maintenance/alarm", """{"action":"ACTIVATE","memberID":"1","alarm":"NOSPACE"}"""),
         ("/v3/maintenance/alarm", """{"action":"GET"}"""),
         ("/v3/maintenance/alarm", """{"action":"DEACTIVATE","memberID":"1","alarm":1}"""),
@@ -84,6 +86,13 @@ public sealed class JsonReferenceTests(ReferencePair pair) : IClassFixture<Refer
         ("/v3/kv/range/", "{}"),
         ("/v3/kv/Range", "{}"),
         ("/v3beta/kv/range", """{"key":"YQ=="}"""),
+    ];
+
+    private static IEnumerable<(string Path, string Body)> MemberChanges() =>
+    [
+        ("/v3/cluster/member/promote", """{"ID":5}"""),
+        ("/v3/cluster/member/remove", """{"ID":5}"""),
+        ("/v3/cluster/member/update", """{"ID":5,"peerURLs":["http://127.0.0.1:1"]}"""),
     ];
 
     private static IEnumerable<string> Puts() =>
