@@ -18,9 +18,10 @@ internal static class OpenConsoles
             {
                 await http.GetStringAsync($"{url}?since={DateTimeOffset.UtcNow.ToUnixTimeSeconds() - 1}", ended);
             }
-            catch (Exception e) when (e is HttpRequestException or OperationCanceledException)
+            catch (Exception e)
+                when (e is HttpRequestException { StatusCode: null } or OperationCanceledException)
             {
-                // Some rows stop or restart the member.
+                // Some rows stop or restart the member. A refusal must fail, because it costs less.
             }
 
             await Task.Delay(Interval, ended).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
