@@ -90,7 +90,8 @@ internal static class ServerError
         new(KvErrorId.NoSpace, ErrorCategory.QuotaExceeded, message)
         {
             RecommendedAction = "Get-KvClusterStatus shows which limit is reached, and what uses the "
-                + "space. Raise that limit, or remove data. After removing keys, run Compress-KvHistory.",
+                + "space. Raise that limit, or remove data. Removed keys use space until you delete the "
+                + "history with Compress-KvHistory -Keep 0.",
         };
 
     private static bool IsAuthText(string message) =>
