@@ -37,7 +37,9 @@ Describe 'The steps of Install-KvCluster' -Tag OnlyOnWine {
         $settings = [Text.Encoding]::UTF8.GetBytes(
             "data-dir: data`nlisten-client-urls: $($urls.ClientUrl)`nadvertise-client-urls: $($urls.ClientUrl)`nlisten-peer-urls: $($urls.PeerUrl)`n")
         $rules = @{ 'identities.yaml' = [Text.Encoding]::UTF8.GetBytes('issuers: []') }
-        (& $step Configure @{ Flags = @(); IdentityFiles = $rules; Files = @{ 'settings/kvnode.yaml' = $settings; 'settings/check.yaml' = $settings } }).Lines -match '^ok +data in' | Should -HaveCount 1
+        $files = @{ 'settings/kvnode.yaml' = $settings; 'settings/check.yaml' = $settings }
+        $check = (& $step Configure @{ IdentityFiles = $rules; Files = $files }).Lines | ConvertFrom-Json
+        $check.start | Should -Be create
         & $step Install @{ Installer = $installer; Package = 'first'; HasIdentity = $true }
         & $step Start
         Wait-Spec { Test-Port ([uri] $urls.ClientUrl).Port }

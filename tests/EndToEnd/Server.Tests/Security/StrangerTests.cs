@@ -82,6 +82,7 @@ public sealed class StrangerTests : IDisposable
     }
 
     [Fact]
+    [Trait("Wine", "unsupported")]
     public async Task A_page_can_use_neither_grpc_nor_the_peer_port()
     {
         var (port, page) = (Ports.Free(1)[0], "http://page.example");
