@@ -69,10 +69,16 @@ internal sealed class Writer : IAsyncDisposable
     }
 
     /// <summary>Waits for this number of additional acknowledged writes.</summary>
-    public Task WaitForMoreAsync(int count)
+    public async Task WaitForMoreAsync(int count)
     {
         var target = Acknowledged.Count + count;
-        return Eventually.Holds(() => Acknowledged.Count >= target, $"{count} more writes");
+        // Each step has its own time limit, so that only a stall fails, and a slow machine does not.
+        const int Step = 100;
+        while (Acknowledged.Count is var done && done < target)
+        {
+            var next = Math.Min(done + Step, target);
+            await Eventually.Holds(() => Acknowledged.Count >= next, $"{target - done} more writes");
+        }
     }
 
     public async ValueTask DisposeAsync()
