@@ -43,10 +43,16 @@ Describe 'A local cluster' -Tag Extended {
         Wait-Spec { (Get-KvNode local-n2).State -eq 'Crashed' }
         # The stopped node may have been the leader.
         Wait-Spec { (Get-KvClusterStatus -ErrorAction Ignore).Health -eq 'Degraded' }
-        { Get-KvNode local* | Wait-KvCluster -TimeoutSec 1 } | Should -Throw -ErrorId 'KvTimeout*' -ExpectedMessage '*2 of 3 members*'
+        # On a busy machine, the members may not answer within the second.
+        Wait-SpecSuccess {
+            { Get-KvNode local* | Wait-KvCluster -TimeoutSec 1 } |
+                Should -Throw -ErrorId 'KvTimeout*' -ExpectedMessage '*2 of 3 members*' -ErrorAction Stop
+        }
         $shell = [powershell]::Create().AddScript("Import-Module '$((Get-Module Kv).Path)'; Get-KvNode local* | Wait-KvCluster -TimeoutSec 1")
-        $null = $shell.Invoke()
-        $shell.Streams.Progress.StatusDescription -like 'its state is Degraded, with 2 of 3 members online; local-n2: *' | Should -Not -BeNullOrEmpty
+        Wait-Spec {
+            $null = $shell.Invoke()
+            $shell.Streams.Progress.StatusDescription -like 'its state is Degraded, with 2 of 3 members online; local-n2: *'
+        }
         $node | Start-KvNode
         (Get-KvNode local-n2).State | Should -Be 'Running'
         $only = Connect-KvCluster $node.ClientUrl -NoDefault

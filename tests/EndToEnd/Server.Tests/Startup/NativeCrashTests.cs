@@ -41,10 +41,12 @@ public sealed class NativeCrashTests(CrashingProgram program) : IClassFixture<Cr
     public async Task A_process_ends_even_if_it_hangs_while_it_crashes()
     {
         // Each case waits for the timer, so they run together.
-        var results = await Task.WhenAll(
-            CrashAsync("memory"), CrashAsync("memory", "pool"), CrashAsync("hang"));
+        var hang = CrashAsync("hang");
+        var withoutMemory = await Task.WhenAll(CrashAsync("memory"), CrashAsync("memory", "pool"));
 
-        Assert.All(results, result => Assert.Equal(Aborted, result.ExitCode));
+        Assert.Equal(Aborted, (await hang).ExitCode);
+        // Without memory, the runtime sometimes faults before the timer expires. That also ends the process.
+        Assert.All(withoutMemory, result => Assert.Contains(result.ExitCode, new[] { Aborted, Faulted }));
     }
 
     private Task<CommandResult> CrashAsync(params string[] cause) =>
