@@ -40,6 +40,7 @@ Describe 'The steps of Install-KvCluster' -Tag OnlyOnWine {
         $files = @{ 'settings/kvnode.yaml' = $settings; 'settings/check.yaml' = $settings }
         $check = (& $step Configure @{ IdentityFiles = $rules; Files = $files }).Lines | ConvertFrom-Json
         $check.start | Should -Be create
+        $check.checks.Where({ $_.grade -eq 'ok' -and $_.what -like 'data in*' }) | Should -HaveCount 1
         & $step Install @{ Installer = $installer; Package = 'first'; HasIdentity = $true }
         & $step Start
         Wait-Spec { Test-Port ([uri] $urls.ClientUrl).Port }
