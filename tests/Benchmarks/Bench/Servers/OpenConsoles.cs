@@ -21,7 +21,8 @@ internal static class OpenConsoles
             catch (Exception e)
                 when (e is HttpRequestException { StatusCode: null } or OperationCanceledException)
             {
-                // Some rows stop or restart the member. A refusal must fail, because it costs less.
+                // Some rows stop or restart the member. An error response is not ignored, because a member
+                // spends less CPU time on it than on a real answer.
             }
 
             await Task.Delay(Interval, ended).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

@@ -20,8 +20,8 @@ public sealed class JsonReferenceTests(ReferencePair pair) : IClassFixture<Refer
     ];
 
     /// <summary>etcd 3.5 answers a change of members before its Raft loop counts the change as applied. It
-    /// drops a second change that arrives until then, and never answers it. Any entry between them prevents
-    /// that.</summary>
+    /// drops a second change that arrives before then, and never answers it. This request adds a log entry
+    /// between two changes, which prevents that.</summary>
     private static readonly (string Path, string Body) ThroughTheLog = ("/v3/maintenance/alarm", "{}");
 
     [Fact]
