@@ -62,6 +62,8 @@ public abstract class KvRow : KvClusterItem
 
     internal bool IsClaim => LockQueue.IsClaim(_row);
 
+    internal bool IsOwn => OwnKeys.Contains(_row);
+
     internal byte[] RawValue => _row.Value;
 
     internal bool HasValue { get; }

@@ -28,7 +28,16 @@ internal static class KeyBytes
 
     public static byte[] Append(byte[] key, string suffix) => [.. key, .. Encoding.UTF8.GetBytes(suffix)];
 
-    public static bool Begins(byte[] key, byte[] prefix) => key.Take(prefix.Length).SequenceEqual(prefix);
+    public static bool Begins(byte[] key, byte[] prefix)
+    {
+        var same = 0;
+        while (same < prefix.Length && same < key.Length && key[same] == prefix[same])
+        {
+            same++;
+        }
+
+        return same == prefix.Length;
+    }
 
     /// <summary>Returns a key with another prefix in place of its first bytes.</summary>
     public static byte[] ReplacePrefix(byte[] key, int length, byte[] prefix)

@@ -29,7 +29,11 @@ public abstract class KvCommandBase : PSCmdlet, IDisposable
     private protected object? PipedItem => Engine.PipedItem(this)?.BaseObject;
 
     /// <summary>True if the statements after this command are unsafe unless it succeeds.</summary>
-    private protected virtual bool IsPrecondition => false;
+    private protected virtual bool IsPrecondition => IsWrite;
+
+    /// <summary>True if the cmdlet writes keys or files. Each of its errors ends the script, unless the
+    /// caller passes -ErrorAction.</summary>
+    private protected virtual bool IsWrite => false;
 
     /// <summary>True if the cmdlet reads things that may not exist. Scripts take its missing output for a
     /// missing thing.</summary>
@@ -206,7 +210,8 @@ public abstract class KvCommandBase : PSCmdlet, IDisposable
     /// <summary>Writes the error of one item. Ends the command if no other item can succeed.</summary>
     internal void Report(KvException failure, object? target)
     {
-        if (failure.EndsCommand || EndsScript(failure))
+        var isFailedWrite = IsWrite && !failure.IsExpected && !ToleratesErrors;
+        if (failure.EndsCommand || isFailedWrite || EndsScript(failure))
         {
             End(failure, target);
         }
