@@ -82,7 +82,6 @@ public abstract class KvRow : KvClusterItem
     /// <summary>The exact bytes of the value.</summary>
     public byte[] GetValueBytes() => (byte[])_row.Value.Clone();
 
-    /// <summary>A path of the key, so that a command such as Remove-Item never takes the key for a
-    /// file.</summary>
-    public override string ToString() => Text?.Invoke() ?? KeyPath;
+    /// <summary>The key, or for an item of a drive its path.</summary>
+    public override string ToString() => Text?.Invoke() ?? AsName(Key);
 }

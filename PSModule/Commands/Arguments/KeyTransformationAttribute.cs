@@ -7,8 +7,8 @@ using Kv.PowerShell.Model;
 
 namespace Kv.PowerShell.Commands;
 
-/// <summary>For keys and prefixes. A key, an item of a drive, its PSPath and the output of Convert-Path stand
-/// for their whole key, although their text is a path.</summary>
+/// <summary>For keys and prefixes. An item of a drive, its PSPath and the output of Convert-Path stand for
+/// their whole key, although their text is a path.</summary>
 public sealed class KeyTransformationAttribute : ArgumentTransformationAttribute
 {
     /// <inheritdoc/>
@@ -24,7 +24,7 @@ public sealed class KeyTransformationAttribute : ArgumentTransformationAttribute
     /// PowerShell can still bind it to a parameter of its type.</summary>
     private static object? AsKey(object? argument) => KvValue.Plain(argument) switch
     {
-        KvKey key => key.Named(key.Key),
+        KvKey { Text: not null } item => item.Named(item.Key),
         KvFolder folder => folder.Named(folder.KeyPrefix),
         PSObject copy when copy.TypeNames.Contains($"Deserialized.{typeof(KvKey).FullName}") =>
             copy.Properties[nameof(KvKey.Key)]?.Value,
@@ -32,9 +32,6 @@ public sealed class KeyTransformationAttribute : ArgumentTransformationAttribute
             AsKey(ItemPath.Parse(path.Substring(ItemPath.Qualifier.Length))),
         string path when ItemPath.IsToken(path) && ConnectionToken.Find(path.Split('.')[0]) is not null =>
             AsKey(ItemPath.Parse(path)),
-        string text when text.Contains(ItemPath.Qualifier + ConnectionToken.Start) =>
-            throw new ArgumentTransformationMetadataException(
-                "The name contains the path of a key. In a string, write $($key.Key) instead of $key."),
         _ => null,
     };
 

@@ -34,17 +34,20 @@ Describe 'An object as a path' {
     }
 
     It 'means its key and no file if it comes from Get-KvKey: <_>' -ForEach @(
-        { Remove-Item $key }, { Remove-Item "$key" }, { Remove-Item -LiteralPath $key }, { Remove-KvKey $key }, { Remove-KvKey "$key" }
+        { $key | Remove-Item }, { Remove-Item $key.PSPath }, { Remove-KvKey $key }, { Remove-KvKey "$key" }
         { Remove-KvKey -LiteralKey $key }
         { [Management.Automation.PSSerializer]::Deserialize([Management.Automation.PSSerializer]::Serialize($key)) | Remove-KvKey }
+        { [Management.Automation.PSSerializer]::Deserialize([Management.Automation.PSSerializer]::Serialize($key)) | Remove-Item }
     ) {
         $key = Get-KvKey app/logs/today
         & $_
         Get-State | Should -BeExactly 'logs/old/1=logs/old/1'
     }
 
-    It 'is refused as a part of another key' {
-        { Set-KvKey "backup/$(Get-KvKey app/logs/today)" 1 } | Should -Throw '*write $($key.Key)*'
+    It 'converts to its key if it comes from Get-KvKey' {
+        "backup/$(Get-KvKey app/logs/today)" | Should -BeExactly backup/app/logs/today
+        Get-KvKey app/ -Prefix | Where-Object { $_ -notlike 'app/logs/to*' } | Remove-KvKey
+        Get-State | Should -BeExactly 'logs/today=logs/today'
     }
 
     It 'means the same key from the location <_>' -ForEach '.', 'kv:/', 'kv:/logs', 'Env:' {
