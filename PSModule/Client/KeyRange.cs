@@ -12,9 +12,11 @@ internal sealed class KeyRange(byte[] start, byte[]? end, WildcardPattern? filte
 {
     private static readonly byte[] Zero = [0];
 
-    /// <summary>One character of a pattern with the backtick that escapes it, or a range such as
-    /// [0-9].</summary>
-    private static readonly Regex PatternPart = new(@"`[*?\[\]`]|\[(\w-\w)+\]|.", RegexOptions.Singleline);
+    /// <summary>One character of a pattern with the backtick that escapes it, a range such as [0-9], or
+    /// brackets that can be a set as well as a part of a name, such as [ab]. Nobody writes a set of one
+    /// character, and brackets with a colon enclose an IPv6 address.</summary>
+    private static readonly Regex PatternPart = new(
+        @"`[*?\[\]`]|\[(\w-\w)+\]|\[(?<ambiguous>[^\[\]`*?:]{2,})\]|.", RegexOptions.Singleline);
 
     public byte[] Start => start;
 
@@ -102,12 +104,23 @@ internal sealed class KeyRange(byte[] start, byte[]? end, WildcardPattern? filte
     /// <summary>Selects keys by a case-sensitive pattern with * or ?, or otherwise a single key. Brackets are
     /// ordinary characters, because keys such as users[0] and [::1]:80 are common. Only in a pattern do they
     /// enclose ranges such as [0-9].</summary>
+    /// <exception cref="KvValueException">The brackets of a pattern have two meanings.</exception>
     public static KeyRange Pattern(string pattern)
     {
-        string[] parts = [.. PatternPart.Matches(pattern).Cast<Match>().Select(static part => part.Value)];
+        var matches = PatternPart.Matches(pattern).Cast<Match>().ToList();
+        string[] parts = [.. matches.Select(static part => part.Value)];
         if (!parts.Any(static part => part is "*" or "?"))
         {
             return Single(string.Concat(parts.Select(Unescaped)));
+        }
+
+        if (matches.Select(static part => part.Groups["ambiguous"]).FirstOrDefault(static set => set.Success)
+            is { Value: var content })
+        {
+            throw KvValueException.InvalidArgument(
+                $"In the pattern '{pattern}', [{content}] can be a set of characters or a part of the key. "
+                + "Write a set as ranges, such as [a-b] for a or b, and [a-ax-z] for a, x, y or z. "
+                + $"For the brackets themselves, write `[{content}`] inside single quotes.");
         }
 
         var literalParts = parts.TakeWhile(static part => !IsWildcard(part)).ToList();

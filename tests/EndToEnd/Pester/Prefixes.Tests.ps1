@@ -86,4 +86,20 @@ Describe 'A key with special characters' {
         Remove-KvKey 'u[0]/*', '*/u[0]' -Force
         Get-Name | Should -BeExactly u0/a
     }
+
+    It 'is selected by <Pattern>' -ForEach @(
+        @{ Pattern = 'w/[a-b]*'; Found = 'w/a1 w/b1' }, @{ Pattern = 'w/[a-ac-c]?'; Found = 'w/a1 w/c1' }
+        @{ Pattern = 'w/`[ab`]*'; Found = 'w/[ab]1' }, @{ Pattern = 'w/[ab]1'; Found = 'w/[ab]1' }
+        @{ Pattern = 'w/[??]1'; Found = 'w/[ab]1' }, @{ Pattern = '[::1]:*'; Found = '[::1]:80' }
+    ) {
+        Remove-KvKey * -Force
+        'w/a1', 'w/b1', 'w/c1', 'w/[ab]1', '[::1]:80', '1:80' | ForEach-Object { Set-KvKey $_ 1 }
+        "$((Get-KvKey $Pattern).Key)" | Should -BeExactly $Found
+    }
+
+    It 'is not selected by <_>, which has two meanings' -ForEach 'w/[ab]*', 'w/[a-cx]?', '*[12]' {
+        $pattern = $_
+        { Get-KvKey $pattern } | Should -Throw '*Write a set as ranges*' -ErrorId 'KvArgumentInvalid*'
+        { Remove-KvKey $pattern -Force } | Should-FailOnce KvArgumentInvalid
+    }
 }
