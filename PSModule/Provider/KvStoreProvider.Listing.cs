@@ -19,6 +19,10 @@ public sealed partial class KvStoreProvider
     /// name only if the path is still a folder.</summary>
     private string? _firstListed;
 
+    /// <summary>True if the path that this instance expands has a wildcard, even in an earlier
+    /// name.</summary>
+    private bool _hasWildcard;
+
     /// <summary>While PowerShell expands a wildcard, every folder exists. A folder disappears with its last
     /// key, and kv:/jobs/* must then match nothing instead of failing.</summary>
     private bool IsExpanding => NameFilter.PatternOf(Filter) is not null;
@@ -150,7 +154,13 @@ public sealed partial class KvStoreProvider
         if (!WildcardPattern.ContainsWildcardCharacters(pattern))
         {
             var item = ItemPath.Parse(folder.Child(pattern).ToString());
-            return Exists(item) ? [(folder.Child(pattern), Row(item))] : [];
+            var row = Row(item);
+            if (row is not null && !(_hasWildcard && OwnKeys.Contains(row)))
+            {
+                return [(folder.Child(pattern), row)];
+            }
+
+            return IsFolder(item) ? [(folder.Child(pattern), null)] : [];
         }
 
         var wildcard = NameFilter.Wildcard(pattern);

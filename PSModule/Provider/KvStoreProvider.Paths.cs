@@ -3,6 +3,7 @@
 
 using System;
 using System.Linq;
+using System.Management.Automation;
 using System.Text.RegularExpressions;
 using Kv.PowerShell.Model;
 
@@ -58,6 +59,7 @@ public sealed partial class KvStoreProvider
     protected override bool ConvertPath(
         string path, string filter, ref string updatedPath, ref string updatedFilter)
     {
+        _hasWildcard |= WildcardPattern.ContainsWildcardCharacters(path);
         (updatedPath, updatedFilter) = (path, NameFilter.WithPattern(filter, path));
         return true;
     }

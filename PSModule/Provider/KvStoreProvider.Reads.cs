@@ -1,4 +1,5 @@
-// Reads keys and folders from the cluster. In the entries of a listing, a folder has no row.
+// Reads keys and folders from the cluster. In the entries of a listing, a folder has no row. Listings leave
+// out Kv's own keys, but not the folders that contain them.
 
 using System.Collections.Generic;
 using System.Linq;
@@ -64,13 +65,23 @@ public sealed partial class KvStoreProvider
         {
             var page = Read(folder, (client, call) => client.RangeAsync(request, call));
             request.Revision = request.Revision > 0 ? request.Revision : page.Header.Revision;
+            if (keysOnly && page.Kvs.Any(static row => row.Lease != 0))
+            {
+                // The value of an expiring key can be the only sign that it is a claim.
+                var withValues = request with { KeysOnly = false };
+                page = Read(folder, (client, call) => client.RangeAsync(withValues, call));
+            }
+
             hasMore = page.More && page.Kvs.Length > 0;
             foreach (var row in page.Kvs.Where(row => KeyBytes.Compare(row.Key, request.Key) >= 0))
             {
                 var slash = System.Array.IndexOf(row.Key, (byte)'/', prefix.Length);
                 byte[] name = slash < 0 ? row.Key : [.. row.Key.Take(slash)];
                 request.Key = [.. name, slash < 0 ? (byte)0 : (byte)('/' + 1)];
-                yield return (folder.ForKey(name), slash < 0 ? row : null);
+                if (slash >= 0 || !OwnKeys.Contains(row))
+                {
+                    yield return (folder.ForKey(name), slash < 0 ? row : null);
+                }
             }
         }
     }
@@ -86,7 +97,8 @@ public sealed partial class KvStoreProvider
             var item = folder.ForKey(row.Key);
             var folders = KvPath.Parent(item.Names);
             var listed = folders.TakeWhile((name, i) => name == previous.ElementAtOrDefault(i)).Count();
-            for (var i = listed; i < item.Names.Length && i - top <= depth; i++)
+            var end = OwnKeys.Contains(row) ? folders.Length : item.Names.Length;
+            for (var i = listed; i < end && i - top <= depth; i++)
             {
                 var part = item with { Names = [.. item.Names.Take(i + 1)] };
                 yield return (part, i < folders.Length ? null : row);

@@ -254,12 +254,47 @@ Describe 'Filters' {
 }
 
 Describe 'A wildcard' {
+    It 'can be a set of characters' {
+        Reset-Keys w/a1 w/b1 w/c1
+        (Get-Item 'kv:/w/[ab]*').Name | Should -BeExactly a1, b1
+    }
+
     It 'matches only keys in <_>' -ForEach @(
         { Set-Content kv:/* '' }, { Set-Item kv:/* '' }, { Clear-Item kv:/* }
     ) {
         Reset-Keys a dir/b
         & $_
         Get-State | Should -BeExactly 'a= dir/b=dir/b'
+    }
+}
+
+Describe 'The keys of locks and tasks' {
+    BeforeAll { $null = New-PSDrive all KvStore '' }
+
+    BeforeEach {
+        Reset-Keys deploy/plain
+        Set-KvKey app/deploy/expiring 1 -TimeToLive 1h
+        # The name of this claim does not contain its lease, so only its value identifies it.
+        1, 2 | ForEach-Object { $null = Lock-KvResource app/deploy -Owner job -TimeToLive "${_}h" }
+        $claim = (Get-KvKey app/deploy/ -Prefix).Key -notmatch 'plain|expiring'
+        Set-KvKey kv-tasks/nightly/record 1
+    }
+
+    It 'are not removed by <_>' -ForEach @(
+        { Remove-Item kv:/deploy/*, all:/kv-tasks/*/* }
+        { Remove-Item kv:/*/*, all:/kv-tasks/*/record }
+        { Get-ChildItem kv:/deploy, all:/kv-tasks/nightly | Remove-Item }
+        { Get-ChildItem all:/ -Recurse | Where-Object { -not $_.PSIsContainer } | Remove-Item }
+        { Get-ChildItem kv:/deploy -Name | ForEach-Object { Remove-Item kv:/deploy/$_ } }
+    ) {
+        & $_
+        (Get-KvKey).Key | Should -BeExactly ($claim + 'kv-tasks/nightly/record')
+    }
+
+    It 'are reached by their exact paths' {
+        Remove-Item "all:/$claim"
+        Remove-Item all:/kv-tasks/nightly/record -Exclude other
+        (Get-KvKey).Key | Should -BeExactly app/deploy/expiring, app/deploy/plain
     }
 }
 
