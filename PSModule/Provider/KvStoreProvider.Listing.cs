@@ -14,6 +14,7 @@ public sealed partial class KvStoreProvider
 {
     // These dynamic parameters add nothing to a command, but show which kind of command is running.
     private static readonly object WritesValues = new(), ListsChildren = new(), TestsPath = new();
+    private static readonly object UsesItems = new();
 
     /// <summary>After a removal with filters has emptied a folder, PowerShell passes on the key of the same
     /// name only if the path is still a folder.</summary>
@@ -71,7 +72,13 @@ public sealed partial class KvStoreProvider
 
     /// <inheritdoc/>
     protected override object? GetChildItemsDynamicParameters(string path, bool recurse) =>
-        recurse ? null : ListsChildren;
+        recurse ? UsesItems : ListsChildren;
+
+    /// <inheritdoc/>
+    protected override object GetItemDynamicParameters(string path) => UsesItems;
+
+    /// <inheritdoc/>
+    protected override object RemoveItemDynamicParameters(string path, bool recurse) => UsesItems;
 
     /// <summary>A trailing slash also makes a new destination a folder for Copy-Item.</summary>
     protected override bool IsItemContainer(string path) => path == _firstListed

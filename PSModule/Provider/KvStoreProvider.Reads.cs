@@ -36,22 +36,16 @@ public sealed partial class KvStoreProvider
         try
         {
             var request = inFolder ? Range(item.Folder, true, 1) : new RangeRequest { Key = item.Key };
-            return Read(item, (client, call) => client.RangeAsync(request, call)).Kvs.FirstOrDefault();
+            return Send(item, (client, call) => client.RangeAsync(request, call)).Kvs.FirstOrDefault();
         }
         catch (KvException failure) when (canMeanBoth && failure.ErrorId == KvErrorId.PermissionDenied)
         {
             _ = First(item, !inFolder, false);
             return null;
         }
-        catch (KvException failure) when (failure.IsUnanswered)
-        {
-            // PowerShell is binding parameters, and repeats the read afterwards.
-            return null;
-        }
         catch (KvException failure)
         {
-            // If this returned null, PowerShell would report that the item does not exist.
-            ThrowTerminatingError(failure.ToErrorRecord(item.Text));
+            EndScript(failure.ToErrorRecord(item.Text));
             throw;
         }
     }

@@ -1,5 +1,4 @@
 using System;
-using System.Diagnostics;
 using System.Linq;
 using System.Management.Automation;
 using System.Management.Automation.Provider;
@@ -107,29 +106,47 @@ public sealed partial class KvStoreProvider : NavigationCmdletProvider, IContent
         }
     }
 
-    /// <summary>Sends a read. Without a response, it ends the script, because the missing output would look
-    /// like a missing key.</summary>
+    /// <summary>Sends a read. A failure ends the script whatever -ErrorAction says, because the missing
+    /// output would look like a missing key.</summary>
     private T Read<T>(ItemPath item, Func<KvClient, KvCall, Task<T>> request)
     {
         try
         {
             return Send(item, request);
         }
-        catch (KvException failure) when (failure.IsUnanswered && !IsBinding())
+        catch (KvException failure)
         {
             EndScript(failure.ToErrorRecord(item.Text));
             throw;
         }
     }
 
-    /// <summary>PowerShell also expands wildcards while it binds a command's parameters, where any exception
-    /// ends only the statement. The command expands them again when it runs.</summary>
-    private static bool IsBinding() => new StackTrace().GetFrames()
-        .Any(static frame => frame.GetMethod()?.Name == nameof(IDynamicParameters.GetDynamicParameters));
+    /// <summary>A provider's own exceptions end only the statement, so a script raises the error.</summary>
+    private void EndScript(ErrorRecord error)
+    {
+        // PowerShell expands a command's wildcards for the first time to get its dynamic parameters.
+        if (IsExpanding && DynamicParameters is null)
+        {
+            EndScriptBeforeCommand(error);
+        }
 
-    /// <summary>A provider's own errors end at most the statement.</summary>
-    private void EndScript(ErrorRecord error) => InvokeCommand.InvokeScript(
-        @"Microsoft.PowerShell.Utility\Write-Error -ErrorRecord $args[0] -ErrorAction Stop", error);
+        InvokeCommand.InvokeScript(
+            @"Microsoft.PowerShell.Utility\Write-Error -ErrorRecord $args[0] -ErrorAction Stop", error);
+    }
+
+    /// <summary>While PowerShell gets dynamic parameters, it turns every exception into an error of the
+    /// statement, except for the exception of ThrowTerminatingError.</summary>
+    private void EndScriptBeforeCommand(ErrorRecord error)
+    {
+        try
+        {
+            ThrowTerminatingError(error);
+        }
+        catch (ProviderInvocationException failure)
+        {
+            InvokeCommand.InvokeScript("$ErrorActionPreference = 'Stop'; throw $args[0]", failure);
+        }
+    }
 
     private void With(string path, Action<ItemPath> act)
     {

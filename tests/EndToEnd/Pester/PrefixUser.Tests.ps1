@@ -19,6 +19,11 @@ Describe 'The user of a prefix' {
         $null = Connect-KvCluster $endpoints -Credential ([pscredential]::new('anna', $password))
     }
 
+    BeforeEach {
+        $login = "[pscredential]::new('anna', [Net.NetworkCredential]::new('', 'secret').SecurePassword)"
+        $mount = "`$null = Connect-KvCluster $($endpoints -join ',') -Credential ($login) -Drive kv"
+    }
+
     AfterAll { Disable-KvAuthentication -Connection $root -Confirm:$false }
 
     It 'restores keys with a lease' {
@@ -65,6 +70,14 @@ Describe 'The user of a prefix' {
         foreach ($read in { Get-Item all:/other }, { Get-ChildItem all:/other }, { Test-Path all:/other }, { ${all:/other} }) {
             $read | Should -Throw '*permission*'
         }
+    }
+
+    It 'ends the script if a read on a drive is refused: <_>' -ForEach @(
+        'Get-ChildItem kv:/web/, kv:/other -Recurse | ForEach-Object { } -End { "incomplete" }'
+        'Get-ChildItem kv:/ -ErrorAction Ignore', 'Get-Item kv:/other/*', 'Get-Content kv:/other -ErrorAction Ignore'
+    ) {
+        Set-KvKey web/page 1
+        Invoke-Script "$mount; $_; 'continued'" | Select-Object -Unique | Should -Be KvPermissionDenied
     }
 
     It 'is advised to name its folder with a slash' {

@@ -20,6 +20,7 @@ Describe 'A read without a response' -Tag Extended {
         '$value = Get-Content kv:/cfg -ErrorAction SilentlyContinue'
         '$exists = Test-Path kv:/cfg/*'
         '$items = Get-ChildItem kv:/cfg/* -ErrorAction SilentlyContinue'
+        '$ErrorActionPreference = "SilentlyContinue"; Copy-Item kv:/cfg/* kv:/copy/'
     ) {
         Invoke-InOutage "$_; 'continued'" | Select-Object -Unique | Should -Be KvEndpointUnavailable
     }
