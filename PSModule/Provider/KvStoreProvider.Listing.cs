@@ -28,42 +28,30 @@ public sealed partial class KvStoreProvider
     /// key, and kv:/jobs/* must then match nothing instead of failing.</summary>
     private bool IsExpanding => NameFilter.PatternOf(Filter) is not null;
 
-    /// <summary>PowerShell would report a failure as a missing path, and show Get-ChildItem's missing path
-    /// with its token. In both cases this returns true, so that the next step reports the error.</summary>
+    /// <summary>True if the running command is known to read or write a path after it has found it.</summary>
+    private bool HasNextStep => DynamicParameters is ContentParameters
+        || DynamicParameters == UsesItems || DynamicParameters == WritesValues;
+
+    /// <summary>PowerShell discards every exception of this method, and would report a missing path. It would
+    /// also show Get-ChildItem's missing path with its token, so the next step reports that.</summary>
     protected override bool ItemExists(string path)
     {
         try
         {
             return IsExpanding || DynamicParameters == ListsChildren || Exists(ItemPath.Parse(path));
         }
-        catch (RuntimeException failure)
-            when (failure is ProviderInvocationException or ActionPreferenceStopException)
+        catch (ActionPreferenceStopException) when (HasNextStep)
         {
-            // Test-Path has no next step. For a piped path, it has the parameters of the current location.
-            if (DynamicParameters == TestsPath
-                || DynamicParameters is Microsoft.PowerShell.Commands.FileSystemItemProviderDynamicParameters)
-            {
-                StopTest(failure.ErrorRecord);
-            }
-
+            // The next step fails in the same way, unless it is a write that needs no permission to read.
             return true;
         }
-    }
-
-    /// <summary>PowerShell discards every exception of ItemExists. So only an error that Test-Path itself
-    /// treats as with -ErrorAction Stop can end the script.</summary>
-    private void StopTest(ErrorRecord error)
-    {
-        const string Preference = "ErrorActionPreference";
-        var before = SessionState.PSVariable.GetValue(Preference);
-        SessionState.PSVariable.Set(Preference, ActionPreference.Stop);
-        try
+        catch (ActionPreferenceStopException failure)
         {
-            WriteError(error);
-        }
-        finally
-        {
-            SessionState.PSVariable.Set(Preference, before);
+            // Both results could be wrong. If -ErrorAction suppresses the error, a warning is the
+            // only way left to stop the command.
+            StopAtError(failure.ErrorRecord);
+            WithStopPreference("WarningPreference", () => WriteWarning(failure.ErrorRecord.ToString()));
+            return false;
         }
     }
 
@@ -80,9 +68,11 @@ public sealed partial class KvStoreProvider
     /// <inheritdoc/>
     protected override object RemoveItemDynamicParameters(string path, bool recurse) => UsesItems;
 
-    /// <summary>A trailing slash also makes a new destination a folder for Copy-Item.</summary>
+    /// <summary>A trailing slash also makes a new destination a folder for Copy-Item. Test-Path -PathType
+    /// has no dynamic parameters, and must not find such a folder.</summary>
     protected override bool IsItemContainer(string path) => path == _firstListed
-        || (KvPath.EndsWithSlash(path) && DynamicParameters != ListsChildren)
+        || (KvPath.EndsWithSlash(path) && DynamicParameters is not null
+            && DynamicParameters != ListsChildren)
         || IsFolder(ItemPath.Parse(path));
 
     /// <inheritdoc/>

@@ -148,6 +148,25 @@ public sealed partial class KvStoreProvider : NavigationCmdletProvider, IContent
         }
     }
 
+    /// <summary>Reports an error as if $ErrorActionPreference were Stop. That ends the script unless the
+    /// command has -ErrorAction, even where PowerShell discards the provider's exceptions.</summary>
+    private void StopAtError(ErrorRecord error) =>
+        WithStopPreference("ErrorActionPreference", () => WriteError(error));
+
+    private void WithStopPreference(string variable, Action write)
+    {
+        var before = SessionState.PSVariable.GetValue(variable);
+        SessionState.PSVariable.Set(variable, ActionPreference.Stop);
+        try
+        {
+            write();
+        }
+        finally
+        {
+            SessionState.PSVariable.Set(variable, before);
+        }
+    }
+
     private void With(string path, Action<ItemPath> act)
     {
         var item = ItemPath.Parse(path);

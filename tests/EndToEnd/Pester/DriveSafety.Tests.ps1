@@ -324,6 +324,10 @@ Describe 'A path that cannot be read' {
         { Get-ChildItem kv:/typo -Name } | Should-FailOnce PathNotFound
     }
 
+    It 'is not a folder because of its trailing slash' {
+        Test-Path kv:/typo/ -PathType Container | Should -BeFalse
+    }
+
     It 'is not reported as missing by <_>' -ForEach @(
         { Get-Item $path }, { Get-Content $path }, { Get-ChildItem $path }, { Remove-Item $path }, { Set-Content $path 1 }
         { Rename-Item $path b }, { Test-Path $path }, { $path | Test-Path }

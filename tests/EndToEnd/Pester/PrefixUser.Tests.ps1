@@ -80,6 +80,11 @@ Describe 'The user of a prefix' {
         Invoke-Script "$mount; $_; 'continued'" | Select-Object -Unique | Should -Be KvPermissionDenied
     }
 
+    It 'gets no result from Test-Path for another prefix, despite -ErrorAction' {
+        $output = Invoke-Script "$mount; Test-Path kv:/other -ErrorAction Ignore; 'continued'"
+        $output | Should -BeExactly ActionPreferenceStop
+    }
+
     It 'is advised to name its folder with a slash' {
         { Remove-KvKey app -Prefix -Force } | Should -Throw "*write 'app/'*"
     }

@@ -32,7 +32,10 @@ Describe 'A read without a response' -Tag Extended {
         Invoke-InOutage ($script -join '; ') | Should -Be (@('caught') * $reads.Count)
     }
 
-    It 'is not false for Test-Path with -ErrorAction' {
-        Invoke-InOutage 'Test-Path kv:/cfg -ErrorAction Ignore' | Should -Be $true
+    It 'gives Test-Path no result, despite -ErrorAction' {
+        $tests = 'Test-Path kv:/cfg', 'Test-Path kv:/cfg -PathType Leaf', 'Test-Path kv:/cfg/ -PathType Container', 'Test-Path kv:/c*',
+            'Test-Path kv:/c* -PathType Leaf', 'Set-Location Env:; "kv:/cfg" | Test-Path'
+        $script = $tests | ForEach-Object { "try { $_ -ErrorAction Ignore } catch { 'caught' }" }
+        Invoke-InOutage ($script -join '; ') | Should -Be (@('caught') * $tests.Count)
     }
 }
