@@ -39,8 +39,8 @@ public sealed partial class KvStoreProvider
         return Filters.Selects(item.Name) && ShouldProcess(item, "Set content")
             ? new KvContentWriter(
                 DynamicParameters as ContentWriterParameters,
-                value => Try(item.Text, () => Put(item, value(), false)),
-                (value, isLine) => Try(item.Text, () => Append(item, value(), isLine)))
+                value => Change(path, _ => Put(item, value(), false)),
+                (value, isLine) => Change(path, _ => Append(item, value(), isLine)))
             : null;
     }
 
@@ -50,8 +50,15 @@ public sealed partial class KvStoreProvider
     /// <summary>Deliberately not supported: Set-Content would clear the value before writing the new one, and watchers would see
     /// both changes. Without it, Set-Content only writes.</summary>
     /// <exception cref="PSNotSupportedException">Always.</exception>
-    public void ClearContent(string path) =>
-        throw new PSNotSupportedException("Clear-Content is not supported here. Use Clear-Item to store an empty value.");
+    public void ClearContent(string path)
+    {
+        var failure = new PSNotSupportedException(
+            "Clear-Content is not supported here. Use Clear-Item to store an empty value.");
+
+        // Set-Content ignores both the error and the exception.
+        FailWrite(new ErrorRecord(failure, "NotSupported", ErrorCategory.NotImplemented, path));
+        throw failure;
+    }
 
     /// <inheritdoc/>
     public object? ClearContentDynamicParameters(string path) => null;

@@ -13,7 +13,7 @@ namespace Kv.PowerShell.Provider;
 public sealed partial class KvStoreProvider
 {
     /// <summary>Writes a value, whether or not the key exists.</summary>
-    protected override void SetItem(string path, object? value) => With(path, item =>
+    protected override void SetItem(string path, object? value) => Change(path, item =>
     {
         if (Filters.Selects(item.Name) && ShouldProcess(item, "Set"))
         {
@@ -25,7 +25,7 @@ public sealed partial class KvStoreProvider
     protected override object SetItemDynamicParameters(string path, object value) => WritesValues;
 
     /// <summary>Stores an empty value.</summary>
-    protected override void ClearItem(string path) => With(path, item =>
+    protected override void ClearItem(string path) => Change(path, item =>
     {
         _ = Row(item) ?? throw NotAKey(item);
         SetItem(path, string.Empty);
@@ -36,7 +36,7 @@ public sealed partial class KvStoreProvider
 
     /// <summary>Creates a key. With -Force, overwrites an existing one.</summary>
     protected override void NewItem(
-        string path, string? itemTypeName, object? newItemValue) => With(path, item =>
+        string path, string? itemTypeName, object? newItemValue) => Change(path, item =>
     {
         if (!string.IsNullOrEmpty(itemTypeName) && itemTypeName!.ToUpperInvariant() is not ("KEY" or "FILE" or "LEAF"))
         {
@@ -56,7 +56,7 @@ public sealed partial class KvStoreProvider
     });
 
     /// <summary>Removes a key and, with recurse, the keys under it. Without filters, all at once.</summary>
-    protected override void RemoveItem(string path, bool recurse) => With(path, item =>
+    protected override void RemoveItem(string path, bool recurse) => Change(path, item =>
     {
         if (!Filters.IsEmpty)
         {
@@ -97,6 +97,13 @@ public sealed partial class KvStoreProvider
         };
         var answer = Send(item, (client, call) => client.TxnAsync(request, call));
         var row = answer.Responses[answer.Responses.Length - 1].Range!.Kvs[0];
-        return answer.Succeeded || !mustBeNew ? row : throw Exists(row);
+        if (answer.Succeeded || !mustBeNew)
+        {
+            return row;
+        }
+
+        var conflict = Exists(row);
+        conflict.IsExpected = true;
+        throw conflict;
     }
 }

@@ -29,16 +29,27 @@ public sealed partial class KvStoreProvider
     private bool IsExpanding => NameFilter.PatternOf(Filter) is not null;
 
     /// <summary>True if the running command is known to read or write a path after it has found it.</summary>
-    private bool HasNextStep => DynamicParameters is ContentParameters
+    private bool HasNextStep => DynamicParameters is ContentParameters or TransferParameters
         || DynamicParameters == UsesItems || DynamicParameters == WritesValues;
 
     /// <summary>PowerShell discards every exception of this method, and would report a missing path. It would
     /// also show Get-ChildItem's missing path with its token, so the next step reports that.</summary>
     protected override bool ItemExists(string path)
     {
+        if (IsExpanding || DynamicParameters == ListsChildren)
+        {
+            return true;
+        }
+
         try
         {
-            return IsExpanding || DynamicParameters == ListsChildren || Exists(ItemPath.Parse(path));
+            var exists = Exists(ItemPath.Parse(path));
+            if (DynamicParameters is TransferParameters transfer)
+            {
+                CheckTransfer(transfer, path, exists);
+            }
+
+            return exists;
         }
         catch (ActionPreferenceStopException) when (HasNextStep)
         {
@@ -84,9 +95,7 @@ public sealed partial class KvStoreProvider
         var row = Row(item);
         if (row is null && !IsFolder(item))
         {
-            var missing = new ItemNotFoundException(
-                $"Cannot find path '{Text(item, DriveOf(item))}' because it does not exist.");
-            WriteError(new ErrorRecord(missing, "PathNotFound", ErrorCategory.ObjectNotFound, item.Text));
+            WriteError(PathNotFound(item));
         }
         else if (item.IsRoot || Filters.Selects(item.Name))
         {
@@ -113,6 +122,13 @@ public sealed partial class KvStoreProvider
     /// <inheritdoc/>
     protected override void GetChildNames(string path, ReturnContainers returnContainers) =>
         With(path, folder => WriteNames(path, folder, returnContainers));
+
+    private ErrorRecord PathNotFound(ItemPath item)
+    {
+        var missing = new ItemNotFoundException(
+            $"Cannot find path '{Text(item, DriveOf(item))}' because it does not exist.");
+        return new(missing, "PathNotFound", ErrorCategory.ObjectNotFound, item.Text);
+    }
 
     private void WriteNames(string path, ItemPath folder, ReturnContainers returnContainers)
     {

@@ -60,6 +60,7 @@ public sealed partial class KvStoreProvider
         string path, string filter, ref string updatedPath, ref string updatedFilter)
     {
         _hasWildcard |= WildcardPattern.ContainsWildcardCharacters(path);
+        (DynamicParameters as TransferParameters)?.HasWildcard |= _hasWildcard;
         (updatedPath, updatedFilter) = (path, NameFilter.WithPattern(filter, path));
         return true;
     }

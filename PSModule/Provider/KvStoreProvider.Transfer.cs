@@ -29,20 +29,22 @@ public sealed partial class KvStoreProvider
 
     /// <inheritdoc/>
     protected override object CopyItemDynamicParameters(string path, string destination, bool recurse) =>
-        new();
+        BeginTransfer(path, destination);
 
     /// <inheritdoc/>
-    protected override object MoveItemDynamicParameters(string path, string destination) => new();
+    protected override object MoveItemDynamicParameters(string path, string destination) =>
+        BeginTransfer(path, destination);
 
     /// <inheritdoc/>
-    protected override object RenameItemDynamicParameters(string path, string newName) => new();
+    protected override object RenameItemDynamicParameters(string path, string newName) =>
+        new TransferParameters(null);
 
     /// <inheritdoc/>
-    protected override void CopyItem(string path, string copyPath, bool recurse) => With(path, item =>
+    protected override void CopyItem(string path, string copyPath, bool recurse) => Change(path, item =>
     {
         if (!recurse && Row(item) is null && Filters.Selects(item.Name))
         {
-            WriteWarning(Printable.Text($"'{item.Text}' is a folder. To copy its contents, add -Recurse."));
+            throw KvValueException.InvalidArgument($"'{item.Text}' is a folder. To copy it, add -Recurse.");
         }
 
         Transfer(item, Target(item, ItemPath.Parse(copyPath)), recurse, false);
@@ -50,10 +52,10 @@ public sealed partial class KvStoreProvider
 
     /// <inheritdoc/>
     protected override void MoveItem(string path, string destination) =>
-        With(path, item => Transfer(item, Target(item, ItemPath.Parse(destination)), true, true));
+        Change(path, item => Transfer(item, Target(item, ItemPath.Parse(destination)), true, true));
 
     /// <summary>Accepts a new name or, as with files, a path in the same folder.</summary>
-    protected override void RenameItem(string path, string newName) => With(path, item =>
+    protected override void RenameItem(string path, string newName) => Change(path, item =>
     {
         if (item.IsRoot)
         {

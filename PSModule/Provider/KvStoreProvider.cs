@@ -173,6 +173,38 @@ public sealed partial class KvStoreProvider : NavigationCmdletProvider, IContent
         Try(item.Text, () => act(item));
     }
 
+    /// <summary>Runs a write of an item. A failure ends the script, because its next statement could build on
+    /// the write.</summary>
+    private void Change(string path, Action<ItemPath> write)
+    {
+        var item = ItemPath.Parse(path);
+        try
+        {
+            write(item);
+        }
+        catch (KvException failure) when (failure.IsExpected)
+        {
+            WriteError(failure.ToErrorRecord(item.Text));
+        }
+        catch (KvException failure)
+        {
+            FailWrite(failure.ToErrorRecord(item.Text));
+        }
+    }
+
+    /// <summary>Ends the script, unless the command or the function around it has -ErrorAction.</summary>
+    private void FailWrite(ErrorRecord error)
+    {
+        if (SessionState.PSVariable.GetValue("PSCmdlet") is PSCmdlet function
+            && function.MyInvocation.BoundParameters.ContainsKey("ErrorAction"))
+        {
+            WriteError(error);
+            return;
+        }
+
+        StopAtError(error);
+    }
+
     /// <summary>Runs an action on an item, and reports a failure as the error of this item.</summary>
     private void Try(object target, Action act)
     {
