@@ -16,6 +16,8 @@ type ListRequest(key: ReadOnlyMemory<byte>, rangeEnd: ReadOnlyMemory<byte>) =
     /// Both revisions are inclusive.
     member val MaxRevision: Revision = Int64.MaxValue with get, set
     member val MinRevision: Revision = 0L with get, set
+    /// Lists only the revisions of the command that has made this revision; 0 for all commands.
+    member val WholeChange: Revision = 0L with get, set
     /// Skips the changes of smaller keys in `MaxRevision`, which an earlier page has.
     member val FromKey = ReadOnlyMemory<byte>.Empty with get, set
     member val RevisionsMax = Int64.MaxValue with get, set
@@ -126,14 +128,29 @@ type private IntervalCollector(rows: List<RowRef>, range: KeyRange) =
 type private ChangeSearch(space: Keyspace, records: RevisionRecords, request: ListRequest) =
     let range = KeyRange.Of(request.Key, request.RangeEnd)
     let fromKey = KeySlice.Of request.FromKey
-    let newest = min request.MaxRevision space.Revision
+
+    let whole =
+        if request.WholeChange > 0L then
+            WholeChange(records, request.WholeChange)
+        else
+            null
+
+    let newest =
+        if isNull whole then
+            min request.MaxRevision space.Revision
+        else
+            min (min request.MaxRevision space.Revision) (whole.FindLast())
+
+    let first = if isNull whole then request.MinRevision else whole.First
 
     // Older revisions of an interval are incomplete. The oldest version of a single key is not.
     let oldest =
         if range.IsSingle then
-            request.MinRevision
+            first
         else
-            max request.MinRevision space.CompactRevision
+            max first space.CompactRevision
+
+    let isRequested (revision: Revision) : bool = isNull whole || whole.Contains revision
 
     let isListed (entry: KeyEntry) (row: RowRef) : bool =
         not row.IsNone
@@ -182,7 +199,7 @@ type private ChangeSearch(space: Keyspace, records: RevisionRecords, request: Li
         while isOpen && waiting.TryDequeue(&position, &priority) do
             let struct (negated, _) = priority
             let entry = entries[position]
-            isOpen <- page.TryAdd(entry, Versions.at entry -negated)
+            isOpen <- not (isRequested -negated) || page.TryAdd(entry, Versions.at entry -negated)
             offer position (Versions.at entry (-negated - 1L))
 
         page
@@ -234,7 +251,7 @@ type private ChangeSearch(space: Keyspace, records: RevisionRecords, request: Li
                 )
                 |> ignore
 
-                isOpen <- rows.Count = 0 || addRevision page rows
+                isOpen <- rows.Count = 0 || not (isRequested row.ModRevision) || addRevision page rows
 
         page
 

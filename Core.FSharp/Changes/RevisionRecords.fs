@@ -132,6 +132,28 @@ module internal RevisionRecords =
         elif records.Full.TryFloor(revision, &page) then page
         else PageUse()
 
+    /// The last revision of the newest selected run that has a comment; 0 if there is none. The search
+    /// ends in the page of the revision `oldest`.
+    let endOfLast (isSelected: RecordRun -> bool) (oldest: Revision) (records: RevisionRecords) =
+        let mutable position = records.Full.Weight
+        let mutable next = Int64.MaxValue
+        let mutable last: Revision = 0L
+
+        while last = 0L && position >= 0 && next > oldest do
+            let page = pageAt position records
+
+            if page.Length > 0 && page.Page.HasComments then
+                let runs = page.Runs()
+                let at = runs.FindLastIndex(fun run -> isSelected run)
+
+                if at >= 0 then
+                    last <- (if at + 1 < runs.Count then runs[at + 1].First else next) - 1L
+
+            next <- page.First
+            position <- position - 1
+
+        last
+
     /// The comment bytes of the runs in the oldest page that a compaction at `target` removes. `next`
     /// is the revision at which the page's last run ends.
     let private freedBytes (page: PageUse) (next: Revision) (floor: Revision) (target: Revision) =
@@ -216,3 +238,26 @@ type RecordFinder internal (records: RevisionRecords) =
         match runs.FindLastIndex(fun run -> run.First <= revision) with
         | at when at >= 0 && revision >= records.Floor -> runs[at]
         | _ -> RevisionRecords.empty.Last
+
+/// The revisions of the command that has made one revision.
+[<Sealed; AllowNullLiteral>]
+type internal WholeChange(records: RevisionRecords, revision: Revision) =
+    let finder = RecordFinder records
+    let author = (finder.Find revision).Author
+    let first = ChangeLinks.firstOf revision author
+
+    /// Any client can claim to continue a revision, so the author must be the same.
+    let belongs (candidate: Revision) (other: Author) : bool =
+        other.User = author.User
+        && other.Principal = author.Principal
+        && ChangeLinks.firstOf candidate other = first
+
+    member _.First = first
+
+    /// No later revision belongs to the command.
+    member _.FindLast() : Revision =
+        let continues (run: RecordRun) = belongs 0L run.Author
+        max revision (RevisionRecords.endOfLast continues first records)
+
+    member _.Contains(candidate: Revision) : bool =
+        belongs candidate (finder.Find candidate).Author

@@ -23,6 +23,12 @@ internal static class ChangeErrors
     public static EtcdException InvalidComment =>
         Invalid("etcdserver: the comment is not percent-encoded UTF-8");
 
+    public static EtcdException InvalidLink => Invalid(
+        "etcdserver: the header kv-change must list continues=REVISION, undoes=REVISION or fragment");
+
+    public static EtcdException NeedsOneRevision =>
+        Invalid("etcdserver: whole_change needs the same revision in min_revision and max_revision");
+
     public static EtcdException CommentTooLong =>
         Invalid($"etcdserver: the comment exceeds the limit of {ChangeLimits.CommentBytesMax} bytes");
 

@@ -2,20 +2,23 @@ using System.Globalization;
 using System.Text;
 using System.Text.Unicode;
 using Kv.Core.Auth;
+using Kv.Core.Changes;
 using Kv.Node.Protocol;
 
 namespace Kv.Node.Api.Auth;
 
-/// <summary>The header in which a write says why it is made. It is percent-encoded, because gRPC allows
-/// only ASCII in its metadata.</summary>
+/// <summary>The headers in which a write says why it is made, and which command it belongs to. The comment is
+/// percent-encoded, because gRPC allows only ASCII in its metadata.</summary>
 internal static class CommentHeader
 {
     private const string Name = "kv-comment";
 
     private const string GatewayName = "Grpc-Metadata-Kv-Comment";
 
-    /// <summary>Returns the caller with the comment of the call, if there is one.</summary>
-    /// <exception cref="EtcdException">The comment is malformed or too long.</exception>
+    private const string LinkName = "kv-change";
+
+    /// <summary>Returns the caller with the comment and the link of the call, if it has them.</summary>
+    /// <exception cref="EtcdException">A header is malformed or too long.</exception>
     public static Caller AddTo(Caller caller, in CallOrigin origin)
     {
         var text = origin.Metadata.Find(Name);
@@ -24,14 +27,21 @@ internal static class CommentHeader
             text = origin.Metadata.Find(GatewayName);
         }
 
-        if (string.IsNullOrEmpty(text))
+        var comment = "";
+        if (!string.IsNullOrEmpty(text))
         {
-            return caller;
+            comment = Decode(text);
+            origin.Caller?.Comment = comment;
         }
 
-        var comment = Decode(text);
-        origin.Caller?.Comment = comment;
-        return caller.WithComment(comment);
+        if (origin.Metadata.Find(LinkName) is { } link)
+        {
+            comment = ChangeLinks.isValid(link)
+                ? ChangeLinks.attach(comment, link)
+                : throw ChangeErrors.InvalidLink;
+        }
+
+        return comment.Length == 0 ? caller : caller.WithComment(comment);
     }
 
     /// <param name="text">The header, with one character for each byte.</param>

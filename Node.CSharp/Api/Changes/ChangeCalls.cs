@@ -57,12 +57,12 @@ internal sealed class ChangeCalls(
         return await loader.RespondAsync(Read(list, caller), plan, token);
     }
 
-    /// <summary>Whether the caller may read each key that one revision has changed. An undo needs that whole
-    /// revision. The result does not depend on the request's range or page, which would reveal the names of
-    /// other keys.</summary>
+    /// <summary>Whether the caller may read each key that one revision or command has changed. An undo
+    /// needs all of them. The result does not depend on the request's range or page, which would reveal the
+    /// names of other keys.</summary>
     private static bool MayReadAll(StoreState state, ListRequest list, Caller caller)
     {
-        var whole = ListMessages.OfRevision(list.MaxRevision);
+        var whole = ListMessages.AllKeysOf(list);
         while (true)
         {
             var page = state.ListChanges(whole);
@@ -73,7 +73,7 @@ internal sealed class ChangeCalls(
                 return isReadable;
             }
 
-            whole.FromKey = page.Next.Key;
+            (whole.MaxRevision, whole.FromKey) = (page.Next.ModRevision, page.Next.Key);
         }
     }
 
@@ -81,8 +81,8 @@ internal sealed class ChangeCalls(
     {
         var state = store.State;
         var refusal = state.Auth.CheckRead(caller, list.Key, list.RangeEnd);
-        var isOneRevision = list.MinRevision == list.MaxRevision;
-        if (refusal != StoreError.PermissionDenied || !isOneRevision || !MayReadAll(state, list, caller))
+        var isOneChange = list.WholeChange > 0 || list.MinRevision == list.MaxRevision;
+        if (refusal != StoreError.PermissionDenied || !isOneChange || !MayReadAll(state, list, caller))
         {
             StoreErrors.ThrowIfAny(refusal);
         }

@@ -41,6 +41,16 @@ internal static class ListMessages
             KeysOnly = request.KeysOnly,
             BytesMax = PageBytes,
         };
+        if (request.WholeChange)
+        {
+            if (request.MinRevision == 0 || request.MinRevision != request.MaxRevision)
+            {
+                throw ChangeErrors.NeedsOneRevision;
+            }
+
+            (list.WholeChange, list.MinRevision, list.MaxRevision) = (request.MinRevision, 0, long.MaxValue);
+        }
+
         if (!request.PageToken.IsEmpty)
         {
             Continue(list, request.PageToken.Memory);
@@ -49,11 +59,13 @@ internal static class ListMessages
         return list;
     }
 
-    /// <summary>Requests the names of all keys that a revision has changed.</summary>
-    public static ListRequest OfRevision(long revision) => new(new byte[1], new byte[1])
+    /// <summary>Requests the names of all keys in the one revision or command that another request
+    /// lists.</summary>
+    public static ListRequest AllKeysOf(ListRequest list) => new(new byte[1], new byte[1])
     {
-        MinRevision = revision,
-        MaxRevision = revision,
+        WholeChange = list.WholeChange,
+        MinRevision = list.MinRevision,
+        MaxRevision = list.WholeChange > 0 ? long.MaxValue : list.MaxRevision,
         KeysOnly = true,
         BytesMax = PageBytes,
     };
@@ -80,6 +92,7 @@ internal static class ListMessages
             Header = header,
             CompactRevision = Math.Max(0, page.CompactRevision),
             PageToken = TokenAfter(page, request),
+            IsWholeChange = request.WholeChange > 0,
         };
         foreach (var change in page.Changes)
         {
@@ -101,14 +114,21 @@ internal static class ListMessages
         KeyValue PairOf(Row row) => KvMessages.ToProto(row, request.KeysOnly ? default : values.Of(row));
     }
 
-    private static Wire.Change ToProto(RecordRun record, RevisionTimes times) => new()
+    private static Wire.Change ToProto(RecordRun record, RevisionTimes times)
     {
-        Revision = record.First,
-        Time = record.Time != 0 ? record.Time : times.TimeOf(record.First) ?? 0,
-        User = record.Author.User,
-        Principal = record.Author.Principal,
-        Comment = record.Author.Comment,
-    };
+        var (comment, link) = ChangeLinks.split(record.Author);
+        return new()
+        {
+            Revision = record.First,
+            Time = record.Time != 0 ? record.Time : times.TimeOf(record.First) ?? 0,
+            User = record.Author.User,
+            Principal = record.Author.Principal,
+            Comment = comment,
+            Continues = link.Continues,
+            Undoes = link.Undoes,
+            IsFragment = link.IsFragment,
+        };
+    }
 
     private static void Continue(ListRequest list, ReadOnlyMemory<byte> token)
     {
