@@ -59,16 +59,16 @@ public interface IKvClient
     Task<bool> DeleteAsync(string key, CancellationToken cancellationToken = default);
 
     /// <summary>Deletes all keys with a prefix atomically, and returns their number. The prefix must not be
-    /// empty.</summary>
+    /// empty. Claims on locks and the records of tasks stay.</summary>
     Task<long> DeletePrefixAsync(string prefix, CancellationToken cancellationToken = default);
 
-    /// <summary>Lists the revisions that have changed keys with a prefix, newest first. It needs
-    /// Kv.</summary>
+    /// <summary>Lists the changes of the keys with a prefix, newest first. The revisions of one command
+    /// are one change. It needs Kv.</summary>
     IAsyncEnumerable<KvChangeSet> GetChangesAsync(
         string prefix, CancellationToken cancellationToken = default);
 
     /// <summary>Makes these the only keys with a prefix, in one revision, and returns the changes. The names
-    /// do not include the prefix. Keys with a lease stay as they are.</summary>
+    /// do not include the prefix. The written keys are permanent, and other expiring keys stay.</summary>
     Task<IReadOnlyList<KvChange>> SyncPrefixAsync(
         string prefix, IReadOnlyDictionary<string, KvValue> values, KvChangeOptions? options = null,
         CancellationToken cancellationToken = default);
@@ -89,7 +89,7 @@ public interface IKvClient
         string prefix, long revision, KvChangeOptions? options = null,
         CancellationToken cancellationToken = default);
 
-    /// <summary>Reverts a whole revision as one new revision, and returns the changes. It throws
+    /// <summary>Reverts a whole change as one new revision, and returns the changes. It throws
     /// <see cref="KvConflictException"/> if any of its keys has changed since.</summary>
     Task<IReadOnlyList<KvChange>> UndoAsync(
         KvChangeSet change, KvChangeOptions? options = null,

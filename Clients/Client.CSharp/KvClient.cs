@@ -141,12 +141,8 @@ public sealed class KvClient : IKvClient, IAsyncDisposable, IDisposable
             .ConfigureAwait(false)).Deleted > 0;
 
     /// <inheritdoc/>
-    public async Task<long> DeletePrefixAsync(string prefix, CancellationToken cancellationToken = default)
-    {
-        var key = Ranges.Key(prefix);
-        var request = new DeleteRangeRequest { Key = key, RangeEnd = KeyBytes.PrefixEnd(key) };
-        return (await Core.SendAsync(request, cancellationToken).ConfigureAwait(false)).Deleted;
-    }
+    public Task<long> DeletePrefixAsync(string prefix, CancellationToken cancellationToken = default) =>
+        PrefixChanges.DeleteAsync(Core, prefix, cancellationToken);
 
     /// <inheritdoc/>
     public IAsyncEnumerable<KvChangeSet> GetChangesAsync(

@@ -85,6 +85,12 @@ internal sealed class ConsoleHttp(
             return;
         }
 
+        if (path is "api/export" && HttpMethods.IsPost(context.Request.Method))
+        {
+            await ServeAllowedAsync(context, AccessRule.User, () => _changes.ExportAsync(context));
+            return;
+        }
+
         if (path is "api/signout" && HttpMethods.IsPost(context.Request.Method))
         {
             await ServeSignOutAsync(context);

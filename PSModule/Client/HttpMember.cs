@@ -252,6 +252,7 @@ internal sealed class HttpMember(KvClientOptions options, KvEndpoint endpoint, I
         Add(ExpectedCluster.Header, clusterId is { } id ? ExpectedCluster.Format(id) : null);
         Add("Grpc-Metadata-Hasleader", attempt.NeedsLeader ? "true" : null);
         Add(Attempt.CommentHeader, attempt.Comment);
+        Add(Attempt.LinkHeader, attempt.Link);
         Add("Kv-Frequent-Progress", path == WatchPath ? "true" : null);
         return await pool.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, limit)
             .ConfigureAwait(false);

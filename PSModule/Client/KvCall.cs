@@ -26,8 +26,16 @@ internal sealed class KvCall(TimeSpan timeout, CancellationToken stop, Action<Kv
     /// <summary>The comment for the revisions that this call writes.</summary>
     public string? Comment { get; init; }
 
-    public static implicit operator Call(KvCall call) =>
-        new(call.Stop) { Timeout = call.Timeout, Observer = call, Comment = call.Comment };
+    /// <inheritdoc cref="Call.Command"/>
+    public CommandRevisions? Command { get; init; }
+
+    public static implicit operator Call(KvCall call) => new(call.Stop)
+    {
+        Timeout = call.Timeout,
+        Observer = call,
+        Comment = call.Comment,
+        Command = call.Command,
+    };
 
     /// <summary>Returns a part of this call, with its own time limit.</summary>
     public KvCall Within(TimeSpan limit) => new(limit, Stop, Add);

@@ -4,23 +4,26 @@ using Kv.PowerShell.Errors;
 
 namespace Kv.PowerShell.Model;
 
-/// <summary>What one revision did to the listed keys, and when, by whom and why it was made.</summary>
+/// <summary>What one command did to the listed keys, and when, by whom and why it was made.</summary>
 public sealed class KvChangeSet : KvClusterItem
 {
     private const int KeysShown = 3;
 
     private readonly ChangeRecord _record;
 
-    internal KvChangeSet(ChangeRecord record)
+    internal KvChangeSet(ChangeRecord record, RangeRequest listed)
     {
-        _record = record;
+        (_record, Listed) = (record, listed);
         Changes =
             Array.ConvertAll(record.Events, one => new KvChange(one, ValueForm.Text) { Record = record });
-        Keys = Array.ConvertAll(Changes, static change => change.Key);
+        Keys = [.. Changes.Select(static change => change.Key).Distinct()];
     }
 
-    /// <summary>The number of the revision.</summary>
+    /// <summary>The last revision in which the command has changed the listed keys.</summary>
     public long Revision => _record.Revision;
+
+    /// <summary>The command's first revision. A pipeline may take several revisions.</summary>
+    public long FirstRevision => _record.FirstRevision;
 
     /// <summary>When the change was made; null if that is unknown.</summary>
     public DateTime? Time => _record.Moment?.LocalDateTime;
@@ -53,6 +56,9 @@ public sealed class KvChangeSet : KvClusterItem
     /// <summary>The first keys, for tables.</summary>
     public string Summary => Printable.Line(string.Join(", ", Keys.Take(KeysShown)))
         + (Keys.Length > KeysShown ? $" and {Keys.Length - KeysShown} more" : string.Empty);
+
+    /// <summary>The key or range whose changes were listed.</summary>
+    internal RangeRequest Listed { get; }
 
     private protected override IEnumerable<KvClusterItem?> Parts => Changes;
 

@@ -8,8 +8,11 @@ namespace Kv.PowerShell.Model;
 /// <summary>A key that differs between the store and the files of Sync-KvKey.</summary>
 public sealed class KvFileDifference : KvDifference
 {
-    internal KvFileDifference(KeyValue? before, KeyValue? after, string? source)
-        : base(before, after, ValueForm.Text) => Source = source;
+    internal KvFileDifference(Difference difference, string? source, string? digest)
+        : base(difference.Before, difference.After, ValueForm.Text) => (Source, Digest) = (source, digest);
+
+    /// <summary>The digest of the plan that has this difference; null without a plan.</summary>
+    public string? Digest { get; }
 
     /// <summary>The file that contains the new value; null if the key is in no file.</summary>
     public string? Source { get; }

@@ -64,6 +64,9 @@ public abstract class KvRow : KvClusterItem
 
     internal bool IsOwn => OwnKeys.Contains(_row);
 
+    /// <summary>True if the key was read by its exact name.</summary>
+    internal bool IsNamed { get; init; }
+
     internal byte[] RawValue => _row.Value;
 
     internal bool HasValue { get; }

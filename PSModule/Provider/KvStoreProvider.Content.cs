@@ -35,6 +35,8 @@ public sealed partial class KvStoreProvider
     /// <inheritdoc/>
     public IContentWriter? GetContentWriter(string path)
     {
+        // Without parameters, the caller is the variable ${kv:/path}, whose write is a whole command.
+        _command = DriveCommand.Of(DynamicParameters ?? this);
         var item = ItemPath.Parse(path);
         return Filters.Selects(item.Name) && ShouldProcess(item, "Set content")
             ? new KvContentWriter(

@@ -22,7 +22,7 @@ public sealed partial class KvStoreProvider
     });
 
     /// <inheritdoc/>
-    protected override object SetItemDynamicParameters(string path, object value) => WritesValues;
+    protected override object SetItemDynamicParameters(string path, object value) => new ValueParameters();
 
     /// <summary>Stores an empty value.</summary>
     protected override void ClearItem(string path) => Change(path, item =>
@@ -32,7 +32,7 @@ public sealed partial class KvStoreProvider
     });
 
     /// <inheritdoc/>
-    protected override object ClearItemDynamicParameters(string path) => WritesValues;
+    protected override object ClearItemDynamicParameters(string path) => new ValueParameters();
 
     /// <summary>Creates a key. With -Force, overwrites an existing one.</summary>
     protected override void NewItem(
@@ -55,32 +55,37 @@ public sealed partial class KvStoreProvider
         }
     });
 
-    /// <summary>Removes a key and, with recurse, the keys under it. Without filters, all at once.</summary>
+    /// <summary>Removes a key and, with recurse, the keys under it.</summary>
     protected override void RemoveItem(string path, bool recurse) => Change(path, item =>
     {
-        if (!Filters.IsEmpty)
+        var selects = SelectorOf(item);
+        var named = item.MayBeKey && selects(item.Key) ? item.Key : null;
+        if (!recurse || item.IsKeyOnly)
         {
-            var selected = SelectedKeys(item, recurse).ConvertAll(static row => new Difference(row, null));
-            if (selected.Count > 0 && ShouldProcess(item, "Remove"))
+            if (named is not null && ShouldProcess(item, "Remove"))
             {
-                var change = new KeyChange(selected) { IsUnconditional = true };
-                Send(item, (client, call) => client.NewWriter(maySplit: true).WriteAsync(change, call));
+                Send(item, (client, call) => client.DeleteRangeAsync(new() { Key = named }, call));
             }
 
             return;
         }
 
-        RangeRequest[] own = item.MayBeKey ? [new() { Key = item.Key }] : [];
-        RangeRequest[] below = recurse && !item.IsKeyOnly ? [Range(item.Folder, true)] : [];
-        var deletes = Array.ConvertAll(
-            [.. own, .. below],
-            static (RangeRequest range) =>
-                new RequestOp { DeleteRange = new() { Key = range.Key, RangeEnd = range.RangeEnd } });
-        if (deletes.Length > 0 && ShouldProcess(item, "Remove"))
+        var intent = new RemoveIntent(KeyBytes.PrefixRange(item.Folder))
         {
-            Send(item, (client, call) => client.TxnAsync(new TxnRequest { Success = deletes }, call));
+            NamedKey = named is not null && Row(item) is not null ? named : null,
+            Filter = Filters.IsEmpty ? null : selects,
+        };
+        var writer = PathConnection.Resolve(item.Token).Client.NewWriter(maySplit: true);
+        var removal = Send(item, (_, call) => writer.PlanRemovalAsync(intent, call));
+        if (removal.Count > 0 && ShouldProcess(item, "Remove"))
+        {
+            Send(item, (_, call) => writer.RemoveAsync(removal, call));
         }
     });
+
+    /// <inheritdoc/>
+    protected override object NewItemDynamicParameters(string path, string itemTypeName, object newItemValue) =>
+        new();
 
     private static KvNotFoundException NotAKey(ItemPath item) =>
         new(KvErrorId.KeyNotFound, $"'{item.Text}/' is a folder, not a key.");

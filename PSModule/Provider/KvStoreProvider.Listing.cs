@@ -13,8 +13,7 @@ namespace Kv.PowerShell.Provider;
 public sealed partial class KvStoreProvider
 {
     // These dynamic parameters add nothing to a command, but show which kind of command is running.
-    private static readonly object WritesValues = new(), ListsChildren = new(), TestsPath = new();
-    private static readonly object UsesItems = new();
+    private static readonly object ListsChildren = new(), TestsPath = new();
 
     /// <summary>After a removal with filters has emptied a folder, PowerShell passes on the key of the same
     /// name only if the path is still a folder.</summary>
@@ -29,8 +28,8 @@ public sealed partial class KvStoreProvider
     private bool IsExpanding => NameFilter.PatternOf(Filter) is not null;
 
     /// <summary>True if the running command is known to read or write a path after it has found it.</summary>
-    private bool HasNextStep => DynamicParameters is ContentParameters or TransferParameters
-        || DynamicParameters == UsesItems || DynamicParameters == WritesValues;
+    private bool HasNextStep =>
+        DynamicParameters is ContentParameters or TransferParameters or ItemParameters or ValueParameters;
 
     /// <summary>PowerShell discards every exception of this method, and would report a missing path. It would
     /// also show Get-ChildItem's missing path with its token, so the next step reports that.</summary>
@@ -71,13 +70,13 @@ public sealed partial class KvStoreProvider
 
     /// <inheritdoc/>
     protected override object? GetChildItemsDynamicParameters(string path, bool recurse) =>
-        recurse ? UsesItems : ListsChildren;
+        recurse ? new ItemParameters() : ListsChildren;
 
     /// <inheritdoc/>
-    protected override object GetItemDynamicParameters(string path) => UsesItems;
+    protected override object GetItemDynamicParameters(string path) => new ItemParameters();
 
     /// <inheritdoc/>
-    protected override object RemoveItemDynamicParameters(string path, bool recurse) => UsesItems;
+    protected override object RemoveItemDynamicParameters(string path, bool recurse) => new ItemParameters();
 
     /// <summary>A trailing slash also makes a new destination a folder for Copy-Item. Test-Path -PathType
     /// has no dynamic parameters, and must not find such a folder.</summary>
@@ -133,7 +132,7 @@ public sealed partial class KvStoreProvider
     private void WriteNames(string path, ItemPath folder, ReturnContainers returnContainers)
     {
         var (filters, pattern, names) = (Filters, NameFilter.PatternOf(Filter), new HashSet<string>());
-        var writes = DynamicParameters is ContentWriterParameters || DynamicParameters == WritesValues;
+        var writes = DynamicParameters is ContentWriterParameters or ValueParameters;
         if (pattern is "" || (writes && !WildcardPattern.ContainsWildcardCharacters(pattern ?? "*")))
         {
             // With -Exclude, PowerShell also looks for a key that is yet to be written, and for the root of a

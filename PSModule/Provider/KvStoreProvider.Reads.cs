@@ -120,10 +120,9 @@ public sealed partial class KvStoreProvider
         new[] { Row(item) }.OfType<KeyValue>().Concat(recurse && IsFolder(item) ? Scan(item, true) : []);
 
     /// <summary>PowerShell applies filters neither to piped items nor to the contents of a folder.</summary>
-    private List<KeyValue> SelectedKeys(ItemPath item, bool recurse)
+    private Func<byte[], bool> SelectorOf(ItemPath item)
     {
         var (filters, above) = (Filters, item.IsRoot ? item.Names.Length : item.Names.Length - 1);
-        bool IsSelected(KeyValue row) => filters.Selects([.. KvPath.FromKey(row.Key).Skip(above)]);
-        return [.. Keys(item, recurse).Where(IsSelected)];
+        return key => filters.Selects([.. KvPath.FromKey(key).Skip(above)]);
     }
 }

@@ -4,8 +4,6 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 using System.Management.Automation;
-using System.Management.Automation.Runspaces;
-using System.Runtime.CompilerServices;
 using Kv.PowerShell.Client;
 using Kv.PowerShell.Errors;
 using Kv.PowerShell.Model;
@@ -14,19 +12,6 @@ namespace Kv.PowerShell.Provider;
 
 public sealed partial class KvStoreProvider
 {
-    /// <summary>The revisions at which each command has written. PowerShell passes the items of a command one
-    /// by one, and a later item must not overwrite an earlier one.</summary>
-    [ThreadStatic]
-    private static ConditionalWeakTable<object, SortedSet<long>>? _revisionsByCommand;
-
-    /// <summary>Identifies the running command. Its dynamic parameters are missing if it receives piped items
-    /// while the location is on another kind of drive; the statement of the pipeline then stands
-    /// in.</summary>
-    private object Command => DynamicParameters
-        ?? Runspace.DefaultRunspace?.Debugger?.GetCallStack().Select(static frame => frame.Position)
-            .LastOrDefault(static statement => statement.Text.Contains("|"))
-        ?? new object();
-
     /// <inheritdoc/>
     protected override object CopyItemDynamicParameters(string path, string destination, bool recurse) =>
         BeginTransfer(path, destination);
@@ -115,76 +100,74 @@ public sealed partial class KvStoreProvider
     /// <summary>Copies or moves a key and the keys under it, in one revision.</summary>
     private void Transfer(ItemPath item, ItemPath target, bool recurse, bool isMove)
     {
-        var (from, to, rows) = (item.Folder, target.Folder, SelectedKeys(item, recurse));
+        var (from, to, selects) = (item.Folder, target.Folder, SelectorOf(item));
+        var rows = Keys(item, recurse).Where(row => selects(row.Key)).ToList();
         var hasContents = rows.Exists(row => row.Key.Length >= from.Length);
         if (isMove && hasContents && KeyBytes.Begins(to, from))
         {
             throw Invalid($"The folder '{item.Text}' cannot be moved into itself.");
         }
 
-        var revisions = (_revisionsByCommand ??= new()).GetOrCreateValue(Command);
-        if (rows.Count > 0 && rows.TrueForAll(row => row.CreateRevision > revisions.Max))
-        {
-            // The item is newer than the earlier writes, so a loop has started the statement again.
-            revisions.Clear();
-        }
-
         var renamings = rows.ConvertAll(row => new Renaming(
             row.Key,
             row.Key.Length < from.Length ? target.Key : KeyBytes.ReplacePrefix(row.Key, from.Length, to)));
-        CheckTargets(target, hasContents, renamings, revisions);
+        CheckTargets(target, hasContents, renamings);
         if (renamings.Count == 0)
         {
             return;
         }
 
         var writes = ShouldProcess(item, $"{(isMove ? "Move" : "Copy")} to {target.Text}");
-        var written = Write(item, renamings, isMove, writes);
+        var selection = renamings.FindAll(one => one.From.Length < from.Length);
+        if (hasContents)
+        {
+            selection.Add(new(from, to, IsPrefix: true) { Filter = selects });
+        }
+
+        var written = Write(item, new(selection, isMove) { MayReplace = Force }, writes);
         foreach (var row in written.Select(static d => d.After).OfType<KeyValue>())
         {
-            revisions.Add(row.ModRevision);
+            Command.Transfers.Add(row.ModRevision);
             Emit(target.ForKey(row.Key), row);
         }
     }
 
     /// <summary>Writes the keys, or only checks that the cluster would take them. The drive never splits a
     /// change: after an interruption, the same command would move the rest into the new folder.</summary>
-    private List<Difference> Write(ItemPath item, List<Renaming> renamings, bool isMove, bool writes)
+    private List<Difference> Write(ItemPath item, TransferIntent intent, bool writes)
     {
         try
         {
             return Send(item, async (client, call) =>
             {
                 var writer = client.NewWriter(maySplit: false);
-                var transfer = new KeyTransfer(client.Core, isMove, Force);
                 if (writes)
                 {
-                    return await writer.WriteAsync(PlanAsync, call).ConfigureAwait(false);
+                    return await writer.WriteAsync(intent, call).ConfigureAwait(false);
                 }
 
-                await writer.CheckAsync(await PlanAsync().ConfigureAwait(false), call).ConfigureAwait(false);
+                var change = await writer.PlanAsync(intent, call).ConfigureAwait(false);
+                await writer.CheckAsync(change, call).ConfigureAwait(false);
                 return [];
-
-                Task<KeyChange> PlanAsync() => transfer.PlanAsync(renamings, call);
             });
         }
         catch (KvException failure)
         {
-            var command = isMove ? "Rename-KvKey" : "Copy-KvKey";
+            var command = intent.IsMove ? "Rename-KvKey" : "Copy-KvKey";
             throw KvConflictException.Explain(
                 failure, null, $"To allow several revisions, use {command} with -Prefix and -NonAtomic.");
         }
     }
 
     /// <summary>Refuses an item that would overwrite a key.</summary>
-    private void CheckTargets(ItemPath target, bool recurse, List<Renaming> pairs, SortedSet<long> revisions)
+    private void CheckTargets(ItemPath target, bool recurse, List<Renaming> pairs)
     {
         var sources = new HashSet<string>(pairs.Select(static pair => KvText.Decode(pair.From)));
         var targets = new HashSet<string>(pairs.Select(static pair => KvText.Decode(pair.To)));
         foreach (var row in Keys(target, recurse).Where(row => targets.Contains(KvText.Decode(row.Key))))
         {
             var problem = sources.Contains(KvText.Decode(row.Key)) ? "It is also a source of this command."
-                : revisions.Contains(row.ModRevision) ? "It holds an earlier item of this command. "
+                : Command.Transfers.Contains(row.ModRevision) ? "It holds an earlier item of this command. "
                     + "Items need different names, and the path of a new folder must end with a slash."
                 : null;
             if (problem is not null || !Force)

@@ -22,6 +22,9 @@ public sealed partial class KvStoreProvider : NavigationCmdletProvider, IContent
     public const string ProviderName = ItemPath.ProviderName;
 
     private readonly CancellationTokenSource _stop = new();
+    private DriveCommand? _command;
+
+    private DriveCommand Command => _command ??= DriveCommand.Of(DynamicParameters);
 
     private NameFilter Filters => new(Filter, Include, Exclude);
 
@@ -88,7 +91,10 @@ public sealed partial class KvStoreProvider : NavigationCmdletProvider, IContent
     {
         var connection = PathConnection.Resolve(item.Token);
         KvSession.Current?.FlushWrites();
-        var call = new KvCall(connection.OperationTimeout, _stop.Token);
+        var call = new KvCall(connection.OperationTimeout, _stop.Token)
+        {
+            Command = Command.RevisionsIn(connection.Client),
+        };
         try
         {
             return request(connection.Client, call).GetAwaiter().GetResult();

@@ -9,6 +9,10 @@ public sealed record KvChangeOptions
     /// <summary>Whether a copy or a rename replaces the keys at its destination.</summary>
     public bool Overwrite { get; init; }
 
+    /// <summary>Whether an undo also reverts an undo, or a change that reaches beyond the listed
+    /// prefix.</summary>
+    public bool Force { get; init; }
+
     /// <summary>Whether a change that is too large for one revision is written in several. Other clients can
     /// then see a part of it, and a failure can interrupt it.</summary>
     public bool IsNonAtomic { get; init; }

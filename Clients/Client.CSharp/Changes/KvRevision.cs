@@ -16,8 +16,8 @@ public sealed record KvRevision(
         new(change.Revision, change.Moment, change.User, change.Principal, change.Comment);
 }
 
-/// <summary>What one revision did to the keys with a prefix.</summary>
+/// <summary>What one command did to the keys with a prefix.</summary>
 /// <param name="Prefix">The prefix that was listed.</param>
-/// <param name="Record">When, by whom and why the revision was made.</param>
+/// <param name="Record">When, by whom and why the last revision of the command was made.</param>
 /// <param name="Changes">The changes of the keys, in their order.</param>
 public sealed record KvChangeSet(string Prefix, KvRevision Record, IReadOnlyList<KvChange> Changes);

@@ -8,7 +8,7 @@ namespace Kv.Client;
 internal sealed class PrefixChanges(ClusterClient client, KvChangeOptions? options, CancellationToken stop)
 {
     private readonly ChangeWriter _writer = new(client, maySplit: options is { IsNonAtomic: true });
-    private readonly Call _call = new(stop) { Comment = options?.Comment };
+    private readonly Call _call = new(stop) { Comment = options?.Comment, Command = new() };
 
     public static async IAsyncEnumerable<KvChangeSet> ListAsync(
         ClusterClient client, string prefix, [EnumeratorCancellation] CancellationToken stop)
@@ -24,55 +24,43 @@ internal sealed class PrefixChanges(ClusterClient client, KvChangeOptions? optio
         }
     }
 
-    public Task<IReadOnlyList<KvChange>> TransferAsync(string source, string destination, bool isMove)
+    public static async Task<long> DeleteAsync(ClusterClient client, string prefix, CancellationToken stop)
     {
-        Renaming[] renamings = [new(Folder(source), Folder(destination), IsPrefix: true)];
-        var transfer = new KeyTransfer(client, isMove, mayReplace: options is { Overwrite: true })
-        {
-            MaySplit = options is { IsNonAtomic: true },
-        };
-        return WriteAsync(() => transfer.PlanAsync(renamings, _call));
+        var (writer, call) = (new ChangeWriter(client, maySplit: true), new Call(stop) { Command = new() });
+        var intent = new RemoveIntent(KeyBytes.PrefixRange(Ranges.Key(prefix)));
+        var removal = await writer.PlanRemovalAsync(intent, call).ConfigureAwait(false);
+        return (await writer.RemoveAsync(removal, call).ConfigureAwait(false)).Deleted;
     }
+
+    public Task<IReadOnlyList<KvChange>> TransferAsync(string source, string destination, bool isMove) =>
+        WriteAsync(new TransferIntent([new(Folder(source), Folder(destination), IsPrefix: true)], isMove)
+        {
+            MayReplace = options is { Overwrite: true },
+            MaySplit = options is { IsNonAtomic: true },
+        });
 
     public Task<IReadOnlyList<KvChange>> SyncAsync(string prefix, IReadOnlyDictionary<string, KvValue> values)
     {
-        var start = Folder(prefix);
+        var folder = Folder(prefix);
         ArgumentOutOfRangeException.ThrowIfZero(values.Count, nameof(values));
-        List<KeyValue> wanted =
-        [
-            .. values.Select(
-                one => new KeyValue { Key = Ranges.Key(prefix + one.Key), Value = one.Value.Wire })
-                .OrderBy(row => row.Key, KeyBytes.Order),
-        ];
-        return WriteAsync(async () =>
-        {
-            var stored = await new KeyReader(client, _call).ReadAsync(KeyBytes.PrefixRange(start))
-                .ConfigureAwait(false);
-            return new([.. Difference.Pairs(stored, wanted).Where(one => one.ChangesValue && !one.HadLease)]);
-        });
+        var rows = values
+            .Select(one => new KeyValue { Key = Ranges.Key(prefix + one.Key), Value = one.Value.Wire })
+            .OrderBy(row => row.Key, KeyBytes.Order);
+        return WriteAsync(new SyncIntent([.. rows]) { Folder = folder, Deletes = true });
     }
 
     public Task<IReadOnlyList<KvChange>> RestoreAsync(string prefix, long revision)
     {
         var range = KeyBytes.PrefixRange(Folder(prefix));
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(revision);
-        return WriteAsync(async () =>
-        {
-            var earlier = await new RangePager(client, range with { Revision = revision }).ReadAllAsync(_call)
-                .ConfigureAwait(false);
-            if (earlier.Count == 0)
-            {
-                var message = $"there were no keys with the prefix '{prefix}' at revision {revision}";
-                throw client.Fail(FailureKind.KeyNotFound, RpcCode.NotFound, message);
-            }
-
-            var compared = await KeyRestore.CompareAsync(client, range, earlier, _call).ConfigureAwait(false);
-            return new(compared.Differences);
-        });
+        return WriteAsync(new RestoreIntent(range, revision));
     }
 
     public Task<IReadOnlyList<KvChange>> UndoAsync(KvChangeSet change) =>
-        WriteAsync(() => KeyRestore.PlanUndoAsync(client, change.Record.Revision, _call));
+        WriteAsync(new UndoIntent(change.Record.Revision, KeyBytes.PrefixRange(Ranges.Encode(change.Prefix)))
+        {
+            IsForced = options is { Force: true },
+        });
 
     /// <summary>The prefix "app" would also change the keys of "app-billing/".</summary>
     private static byte[] Folder(
@@ -84,11 +72,11 @@ internal sealed class PrefixChanges(ClusterClient client, KvChangeOptions? optio
             : bytes;
     }
 
-    private async Task<IReadOnlyList<KvChange>> WriteAsync(Func<Task<KeyChange>> plan)
+    private async Task<IReadOnlyList<KvChange>> WriteAsync(Intent intent)
     {
         try
         {
-            return (await _writer.WriteAsync(plan, _call).ConfigureAwait(false)).ConvertAll(Describe);
+            return (await _writer.WriteAsync(intent, _call).ConfigureAwait(false)).ConvertAll(Describe);
         }
         catch (KvException problem) when (_writer.Progress is { } progress)
         {

@@ -111,7 +111,10 @@ internal sealed class Connection : IDisposable
             FailureKind.LockLost => new KvLockLostException(KeyText.Printable(message)),
             FailureKind.Conflict or FailureKind.KeyExists =>
                 new KvConflictException(KeyText.Printable(message)),
-            FailureKind.LimitConflict or FailureKind.KeyNotFound or FailureKind.TaskRefused =>
+            FailureKind.NeedsForce => new KvConflictException(
+                $"{KeyText.Printable(message)} To undo it anyway, set KvChangeOptions.Force."),
+            FailureKind.LimitConflict or FailureKind.KeyNotFound or FailureKind.TaskRefused
+                or FailureKind.Invalid =>
                 new(KeyText.Printable(message), code),
             FailureKind.WrongCluster => new(
                 $"the profile is for cluster {Core.Cluster.ProfileId:x}, but {message}. A profile follows "

@@ -175,6 +175,11 @@ internal sealed class MemberChannel : IMemberLink
             metadata = [.. metadata, new(Attempt.CommentHeader, comment)];
         }
 
+        if (attempt.Link is { } link)
+        {
+            metadata = [.. metadata, new(Attempt.LinkHeader, link)];
+        }
+
         return new(metadata, deadline, attempt.Stop);
     }
 

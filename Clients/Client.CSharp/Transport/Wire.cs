@@ -65,6 +65,8 @@ internal static class Wire
         MaxRevision = list.MaxRevision,
         MinRevision = list.MinRevision,
         Limit = list.Limit,
+        KeysOnly = list.KeysOnly,
+        WholeChange = list.WholeChange,
         PageToken = list.PageToken.ToWire(),
     };
 
@@ -158,6 +160,7 @@ internal static class Wire
         Header = list.Header.ToCore(),
         Changes = [.. list.Changes.Select(ToCore)],
         PageToken = list.PageToken.ToCore(),
+        IsWholeChange = list.IsWholeChange,
     };
 
     private static ChangeRecord ToCore(Proto.Changes.Change change) => new()
@@ -167,6 +170,9 @@ internal static class Wire
         User = change.User,
         Principal = change.Principal,
         Comment = change.Comment,
+        Continues = change.Continues,
+        Undoes = change.Undoes,
+        IsFragment = change.IsFragment,
         Events = [.. change.Events.Select(ToCore)],
     };
 

@@ -15,6 +15,13 @@ internal readonly record struct Call(CancellationToken Stop)
     /// <summary>The comment for the revision of a write.</summary>
     public string? Comment { get; init; }
 
+    /// <summary>The command whose change a write continues; null if the write is a change of its
+    /// own.</summary>
+    public CommandRevisions? Command { get; init; }
+
+    /// <summary>The revision that a write reverts; 0 if it is not an undo.</summary>
+    public long Undoes { get; init; }
+
     public static implicit operator Call(CancellationToken stop) => new(stop);
 
     /// <summary>Returns the context for work that this call starts, and that outlives it.</summary>

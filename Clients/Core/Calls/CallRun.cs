@@ -147,12 +147,12 @@ internal sealed class CallRun(ClusterClient client, CallPolicy policy, Call call
         var resends = policy is { IsRepeatable: true, Member: null, Bytes: 0 } && Pool.IsSingle
             && !Options.IsMultiplexed;
         var delay = Durations.Min(policy.AttemptLimit ?? Durations.Forever, _deadline.Limit.Times(0.2));
+        var isWrite = policy.IsWrite || !policy.IsRepeatable;
         return new(session, limit.Left, Facts.NeedsLeader, stop)
         {
             ResendAfter = resends ? Durations.Max(delay, ResendDelayMin) : null,
-            Comment = (policy.IsWrite || !policy.IsRepeatable) && call.Comment is { Length: > 0 } comment
-                ? Uri.EscapeDataString(comment)
-                : null,
+            Comment = isWrite && call.Comment is { Length: > 0 } comment ? Uri.EscapeDataString(comment) : null,
+            Link = isWrite ? CommandRevisions.HeaderOf(call) : null,
             Observer = call.IsBackground ? null : call.Observer,
         };
     }

@@ -51,11 +51,15 @@ internal sealed class ClusterClient : IDisposable
     }
 
     public Task<T> SendAsync<T>(IRequest<T> request, CallPolicy policy, Call call)
-        where T : Response => TraceAsync(
-        request.Operation,
-        (member, attempt) => member.Link.CallAsync(request, attempt),
-        policy with { Request = request },
-        call);
+        where T : Response
+    {
+        var sending = TraceAsync(
+            request.Operation,
+            (member, attempt) => member.Link.CallAsync(request, attempt),
+            policy with { Request = request },
+            call);
+        return call.Command?.ObserveAsync(request, sending) ?? sending;
+    }
 
     /// <summary>Repeats a call while the cluster is unavailable.</summary>
     /// <param name="mayRetry">Called with each such error. By default, the call is always repeated.</param>

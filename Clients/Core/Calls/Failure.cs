@@ -32,8 +32,18 @@ internal enum FailureKind
     /// <summary>The destination of a copy exists. The request is that key.</summary>
     KeyExists,
 
-    /// <summary>The source of a copy is missing. The request is its name.</summary>
+    /// <summary>The source of a copy or a restore is missing. The request is its name, if it has one.</summary>
     KeyNotFound,
+
+    /// <summary>A file contradicts a stored key that the command may not remove. The request is that
+    /// key.</summary>
+    NeedsRemoval,
+
+    /// <summary>An undo may do something else than the user expects, unless it is forced.</summary>
+    NeedsForce,
+
+    /// <summary>A change names a key that it must not write.</summary>
+    Invalid,
 
     /// <summary>A change does not fit one revision.</summary>
     TooLarge,

@@ -10,6 +10,9 @@ internal sealed class ChangeCall(ClusterClient client)
     /// <summary>What a transaction of etcd takes by default.</summary>
     public const int OperationsDefault = 128;
 
+    /// <summary>What fits into such a transaction next to the conditions of the caller's locks.</summary>
+    public const int SmallOperationsMax = 120;
+
     /// <summary>The time limit grows with the size of a change, as needed for a link of this speed.</summary>
     private const double BytesPerSecond = 128 << 10;
 
@@ -24,9 +27,13 @@ internal sealed class ChangeCall(ClusterClient client)
         problem.IsRefusal(RpcCode.Unimplemented) || problem.IsRefusal(RpcCode.NotFound);
 
     /// <summary>Returns a response that has results only if a condition has failed.</summary>
-    public async Task<TxnResponse> SendAsync(ApplyRequest request, Call call)
+    public async Task<TxnResponse> SendAsync(ApplyRequest request, Call call) =>
+        await SendAsync(request, await ProbeAsync(call).ConfigureAwait(false), call).ConfigureAwait(false);
+
+    /// <inheritdoc cref="SendAsync(ApplyRequest, Call)"/>
+    /// <param name="before">The result of <see cref="ProbeAsync"/>.</param>
+    public async Task<TxnResponse> SendAsync(ApplyRequest request, ResponseHeader? before, Call call)
     {
-        var before = _lacksService ? null : await ProbeAsync(call).ConfigureAwait(false);
         var bytes = (request.Txn.CountWrittenBytes() ?? 0) + (OperationBytes * request.Txn.Success.Length);
         var time = new Deadline(client.Runtime, call.Timeout ?? client.Options.Timeout).Limit;
         if (time != Durations.Forever)
@@ -36,7 +43,6 @@ internal sealed class ChangeCall(ClusterClient client)
 
         if (before is null)
         {
-            _lacksService = true;
             return await SendTransactionAsync(request, call).ConfigureAwait(false);
         }
 
@@ -48,8 +54,8 @@ internal sealed class ChangeCall(ClusterClient client)
             Request = request.Txn,
         };
         var attempts = 0;
-        var response = await client.TraceAsync(request.Operation, AttemptAsync, policy, call)
-            .ConfigureAwait(false);
+        var sending = client.TraceAsync(request.Operation, AttemptAsync, policy, call);
+        var response = await (call.Command?.ObserveAsync(request, sending) ?? sending).ConfigureAwait(false);
         if (attempts > 1 && !response.Succeeded && !request.CheckOnly && MayHoldAgain(request))
         {
             const string Message = "the keys have changed while an attempt was still on its way";
@@ -72,8 +78,13 @@ internal sealed class ChangeCall(ClusterClient client)
 
     /// <summary>Returns null if the cluster lacks the service. Such a member may close the connection at a
     /// large request, which would look like a lost response.</summary>
-    private async Task<ResponseHeader?> ProbeAsync(Call call)
+    public async Task<ResponseHeader?> ProbeAsync(Call call)
     {
+        if (_lacksService)
+        {
+            return null;
+        }
+
         try
         {
             return (await client.SendAsync(new ApplyRequest { CheckOnly = true }, call).ConfigureAwait(false))
@@ -81,6 +92,7 @@ internal sealed class ChangeCall(ClusterClient client)
         }
         catch (Exception problem) when (IsUnsupported(problem))
         {
+            _lacksService = true;
             return null;
         }
     }

@@ -2,7 +2,8 @@ using Kv.Client.Core.Messages;
 
 namespace Kv.Client.Core;
 
-/// <summary>Lists the revisions that have changed a key or a range, newest first.</summary>
+/// <summary>Lists the changes of a key or a range, newest first. The revisions of one command are one
+/// change.</summary>
 internal sealed class ChangeList(ClusterClient client, ChangeListRequest request)
 {
     private const int RevisionsMax = 1024;
@@ -10,6 +11,13 @@ internal sealed class ChangeList(ClusterClient client, ChangeListRequest request
     /// <summary>Most callers need only the newest change, which may be large.</summary>
     private ChangeListRequest? _next = request with { Limit = 1 };
     private ulong? _cluster;
+    private bool _isWhole;
+
+    /// <summary>The revisions of the commands that have not been returned yet, each newest first.</summary>
+    private readonly Queue<List<ChangeRecord>> _commands = new();
+
+    /// <summary>The commands whose first revision has not been read yet.</summary>
+    private readonly Dictionary<(long First, string User, string Principal), List<ChangeRecord>> _open = [];
 
     /// <summary>Returns the stored changes of one key, oldest first. Those from etcd have no
     /// records.</summary>
@@ -30,29 +38,131 @@ internal sealed class ChangeList(ClusterClient client, ChangeListRequest request
         }
     }
 
-    /// <summary>Returns the next changes; null after the last. Leaves out the claims on locks, because taking
-    /// a lock is not a change that anyone looks for.</summary>
+    /// <summary>Returns all revisions of the command that has made a revision, oldest first, with the earlier
+    /// state of each key.</summary>
+    public static async Task<List<ChangeRecord>> ReadWholeAsync(ClusterClient client, long revision, Call call)
+    {
+        ChangeListRequest read = new()
+        {
+            Key = KeyBytes.Open,
+            RangeEnd = KeyBytes.Open,
+            MinRevision = revision,
+            MaxRevision = revision,
+            WholeChange = true,
+        };
+        var list = new ChangeList(client, read);
+        List<ChangeRecord> parts;
+        try
+        {
+            parts = await list.ReadAsync(read, call).ConfigureAwait(false);
+        }
+        catch (Exception problem) when (problem.IsRefusal(RpcCode.PermissionDenied))
+        {
+            var message = $"revision {revision} cannot be undone: it has also changed keys that the user may "
+                + "not read, or the history no longer has it";
+            throw client.Fail(FailureKind.Refused, RpcCode.PermissionDenied, message);
+        }
+
+        if (!list._isWhole)
+        {
+            const string Message = "the member cannot tell which revisions belong to one command: upgrade it "
+                + "to Kv 0.8.0 or later, or restore the keys to an earlier revision";
+            throw client.Fail(FailureKind.Unsupported, RpcCode.Unimplemented, Message);
+        }
+
+        parts.Reverse();
+        var events = parts.SelectMany(part => part.Events);
+        if (parts.Count == 0 || parts[0].Continues > 0
+            || events.Any(one => one.PrevKv is null && one.Kv.Version != 1))
+        {
+            var message = $"revision {revision} cannot be undone: it has changed no keys, or the history no "
+                + "longer has their earlier state";
+            throw client.Fail(FailureKind.Compacted, RpcCode.OutOfRange, message);
+        }
+
+        return parts;
+    }
+
+    /// <summary>Returns a selected key that was changed after a revision; null if the history has none. etcd
+    /// does not list its history.</summary>
+    public static async Task<byte[]?> FindWriteAsync(
+        ClusterClient client, RangeRequest range, long after, Func<byte[], bool> isSelected, Call call)
+    {
+        ChangeListRequest read =
+            new() { Key = range.Key, RangeEnd = range.RangeEnd, MinRevision = after + 1, KeysOnly = true };
+        var list = new ChangeList(client, read);
+        try
+        {
+            while (await list.NextRevisionsAsync(call).ConfigureAwait(false) is { } revisions)
+            {
+                var keys = revisions.SelectMany(one => one.Events, (_, one) => one.Kv.Key);
+                if (keys.FirstOrDefault(isSelected) is { } key)
+                {
+                    return key;
+                }
+            }
+
+            return null;
+        }
+        catch (Exception problem) when (problem.Is(FailureKind.Unsupported))
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Returns the next changes, which may be none yet; null after the last. Leaves out Kv's own
+    /// keys in a range, because taking a lock is not a change that anyone looks for.</summary>
     public async Task<List<ChangeRecord>?> NextAsync(Call call)
+    {
+        if (await NextRevisionsAsync(call).ConfigureAwait(false) is not { } revisions)
+        {
+            return null;
+        }
+
+        revisions.ForEach(Add);
+        List<ChangeRecord> changes = [];
+        var unread = _next?.MaxRevision ?? 0;
+        while (_commands.Count > 0 && _commands.Peek()[0].FirstRevision > unread)
+        {
+            var parts = _commands.Dequeue();
+            _open.Remove(CommandOf(parts[0]));
+            var events = Enumerable.Reverse(parts).SelectMany(part => part.Events).Where(IsListed);
+            changes.Add(parts[0] with { Events = [.. events.OrderBy(one => one.Kv.Key, KeyBytes.Order)] });
+        }
+
+        return changes.FindAll(change => change.Events.Length > 0);
+    }
+
+    /// <summary>Any client can claim to continue a revision, so the author must be the same.</summary>
+    private static (long, string, string) CommandOf(ChangeRecord part) =>
+        (part.FirstRevision, part.User, part.Principal);
+
+    private bool IsListed(WatchEvent one) => request.RangeEnd is not { Length: > 0 } || !OwnKeys.Contains(one);
+
+    private void Add(ChangeRecord part)
+    {
+        if (!_open.TryGetValue(CommandOf(part), out var parts))
+        {
+            _commands.Enqueue(parts = _open[CommandOf(part)] = []);
+        }
+
+        parts.Add(part);
+    }
+
+    private async Task<List<ChangeRecord>?> NextRevisionsAsync(Call call)
     {
         if (_next is not { } read)
         {
             return null;
         }
 
-        var changes = await ReadAsync(read, call).ConfigureAwait(false);
-        var oldest = changes.LastOrDefault()?.Revision ?? 0;
-        _next = changes.Count < read.Limit || oldest <= Math.Max(1, read.MinRevision)
+        var revisions = await ReadAsync(read, call).ConfigureAwait(false);
+        var oldest = revisions.LastOrDefault()?.Revision ?? 0;
+        _next = revisions.Count < read.Limit || oldest <= Math.Max(1, read.MinRevision)
             ? null
             : read with { MaxRevision = oldest - 1, Limit = Math.Min(read.Limit * 4, RevisionsMax) };
-        return [.. changes.Select(WithoutClaims).Where(change => change.Events.Length > 0)];
+        return revisions;
     }
-
-    private static ChangeRecord WithoutClaims(ChangeRecord change) => change with
-    {
-        Events = Array.FindAll(
-            change.Events,
-            one => !LockQueue.IsClaim(one.Type == EventType.Put ? one.Kv : one.PrevKv ?? one.Kv)),
-    };
 
     private async Task<List<ChangeRecord>> ReadAsync(ChangeListRequest read, Call call)
     {
@@ -66,6 +176,7 @@ internal sealed class ChangeList(ClusterClient client, ChangeListRequest request
             }
 
             parts.AddRange(page.Changes);
+            _isWhole = page.IsWholeChange;
             read = read with { PageToken = page.PageToken };
         }
         while (read.PageToken.Length > 0);

@@ -10,9 +10,14 @@ internal delegate Task<TxnResponse> WriteGuard(TxnRequest request, Func<TxnReque
 internal sealed class ChangeWriter(ClusterClient client, bool maySplit)
 {
     private const int AttemptsMax = 5;
+
+    /// <summary>How often ignored keys may make the conditions of a change fail.</summary>
+    private const int RefreshesMax = 20;
+
     private const int NamedMax = 10;
 
     private readonly ChangeCall _changes = new(client);
+    private ResponseHeader? _header;
 
     public WriteGuard Guard { get; init; } = static (request, send) => send(request);
 
@@ -48,6 +53,16 @@ internal sealed class ChangeWriter(ClusterClient client, bool maySplit)
     public static Exception Conflict(ClusterClient client, string message, KeyValue? current) =>
         client.Fail(new(FailureKind.Conflict, RpcCode.FailedPrecondition, message) { Request = current });
 
+    /// <summary>Fails, and names the keys, unless each key has the same revision in both states.</summary>
+    public static void RequireSameRevisions(ClusterClient client, IEnumerable<Difference> states)
+    {
+        var changed = states.Where(one => one.ChangesRevision).ToList();
+        if (changed.Count > 0)
+        {
+            throw Conflict(client, changed.ConvertAll(one => one.Key), changed[0].After);
+        }
+    }
+
     /// <summary>Fails if the cluster would refuse the change, apart from its conditions. Returns the parts
     /// that it takes at once.</summary>
     public async Task<List<KeyChange>> CheckAsync(KeyChange change, Call call)
@@ -81,14 +96,10 @@ internal sealed class ChangeWriter(ClusterClient client, bool maySplit)
         var parts = maySplit ? await CheckAsync(change, call).ConfigureAwait(false) : [change];
         foreach (var part in parts.Where(part => part.Differences.Count > 0))
         {
-            var response = await SendAsync(part, checksOnly: false, call).ConfigureAwait(false);
-            if (!response.Succeeded)
-            {
-                await RequireUnchangedAsync(part, call).ConfigureAwait(false);
-                throw Conflict(client, [], null);
-            }
-
+            var response = await WritePartAsync(part, call with { Undoes = change.Undoes })
+                .ConfigureAwait(false);
             (Written, Revision) = (Written + part.Differences.Count, response.Header.Revision);
+            _header = response.Header;
             written.AddRange(part.Differences.Select(one => one.WrittenAt(Revision)));
         }
 
@@ -97,11 +108,11 @@ internal sealed class ChangeWriter(ClusterClient client, bool maySplit)
 
     /// <summary>Writes a change that nobody has reviewed. After a conflict, it plans the change
     /// again.</summary>
-    public async Task<List<Difference>> WriteAsync(Func<Task<KeyChange>> plan, Call call)
+    public async Task<List<Difference>> WriteAsync(Intent intent, Call call)
     {
         for (var (attempt, before) = (1, Written); ; attempt++)
         {
-            var change = await ClusterClient.RereadAsync(plan).ConfigureAwait(false);
+            var change = await PlanAsync(intent, call).ConfigureAwait(false);
             try
             {
                 return await WriteAsync(change, call).ConfigureAwait(false);
@@ -114,36 +125,119 @@ internal sealed class ChangeWriter(ClusterClient client, bool maySplit)
         }
     }
 
-    /// <summary>Fails, and names the keys, if any key is no longer in its first state.</summary>
-    public async Task RequireUnchangedAsync(KeyChange change, Call call)
+    /// <summary>Plans a change for the newest revision.</summary>
+    public Task<KeyChange> PlanAsync(Intent intent, Call call) =>
+        ClusterClient.RereadAsync(() => new ChangePlanner(client, call).PlanAsync(intent));
+
+    /// <inheritdoc cref="PlanAsync"/>
+    public Task<KeyRemoval> PlanRemovalAsync(RemoveIntent intent, Call call) =>
+        ClusterClient.RereadAsync(() => new ChangePlanner(client, call).PlanRemovalAsync(intent));
+
+    /// <summary>Removes keys, in one revision if the cluster takes that many operations.</summary>
+    public async Task<DeleteRangeResponse> RemoveAsync(KeyRemoval removal, Call call)
     {
-        var sorted = change.Differences.OrderBy(one => one.Key, KeyBytes.Order).ToList();
-        var expected = sorted.Select(one => one.Before).OfType<KeyValue>();
-        var current = await new KeyReader(client, call).ReadKeysAsync(sorted.Select(one => one.Key))
-            .ConfigureAwait(false);
-        var changed = Difference.Pairs(expected, current)
-            .Where(one => one.Before?.ModRevision != one.After?.ModRevision).ToList();
-        if (changed.Count > 0)
+        var intent = removal.Intent;
+        if (removal.Count == 0)
         {
-            throw Conflict(client, changed.ConvertAll(one => one.Key), changed[0].After);
+            return new() { Header = removal.Header };
+        }
+
+        if (await TryRemoveRangesAsync(removal, call).ConfigureAwait(false) is { } removed)
+        {
+            return removed;
+        }
+
+        var planner = new ChangePlanner(client, call, intent.IsReviewed ? removal.Revision : 0);
+        var change = await planner.PlanAsync(intent).ConfigureAwait(false);
+        var written = await WriteAsync(change, call).ConfigureAwait(false);
+        return new()
+        {
+            Header = _header ?? removal.Header,
+            Deleted = written.Count,
+            PrevKvs = intent.ReturnsKeys ? [.. written.Select(one => one.Before!)] : [],
+        };
+    }
+
+    /// <summary>Returns null if nothing was removed, because the keys must be named one by one.</summary>
+    private async Task<DeleteRangeResponse?> TryRemoveRangesAsync(KeyRemoval removal, Call call)
+    {
+        if (removal.ToTransaction() is not { } transaction)
+        {
+            return null;
+        }
+
+        // Only an ordinary transaction reports what it has deleted.
+        var isOrdinary = transaction.Success.Length <= ChangeCall.SmallOperationsMax
+            && !removal.Intent.IsReviewed;
+        Array.ForEach(transaction.Success, one => one.DeleteRange!.PrevKv = isOrdinary && removal.Intent.ReturnsKeys);
+        TxnResponse response;
+        try
+        {
+            response = await Guard(transaction, SendGuardedAsync).ConfigureAwait(false);
+        }
+        catch (Exception problem) when (problem.Is(FailureKind.TooLarge)
+            || problem.AsFailure() is { Kind: FailureKind.Refused, LastError.IsRequestTooLarge: true })
+        {
+            return null;
+        }
+
+        if (!response.Succeeded)
+        {
+            return null;
+        }
+
+        var results = response.Responses.Select(one => one.DeleteRange!).ToList();
+        List<KeyValue> planned = removal.Intent.ReturnsKeys ? removal.Listed : [];
+        return new()
+        {
+            Header = response.Header,
+            Deleted = isOrdinary ? results.Sum(one => one.Deleted) : removal.Count,
+            PrevKvs = [.. isOrdinary ? results.SelectMany(one => one.PrevKvs) : planned],
+        };
+
+        Task<TxnResponse> SendGuardedAsync(TxnRequest guarded) => isOrdinary
+            ? client.SendAsync(guarded, call)
+            : _changes.SendAsync(new() { Txn = guarded, Counts = removal.Counts }, call);
+    }
+
+    private async Task<TxnResponse> WritePartAsync(KeyChange part, Call call)
+    {
+        for (var refreshes = 0; ; refreshes++)
+        {
+            var response = await SendAsync(part, checksOnly: false, call).ConfigureAwait(false);
+            if (response.Succeeded)
+            {
+                return response;
+            }
+
+            var current = await new KeyReader(client, call)
+                .ReadKeysAsync(part.Differences.Select(one => one.Key)).ConfigureAwait(false);
+            part.RequireUnchanged(client, current);
+            if (part.Compared is null || refreshes == RefreshesMax)
+            {
+                throw Conflict(client, [], null);
+            }
+
+            part = part with { Compared = await part.Compared.RefreshAsync(client, call).ConfigureAwait(false) };
         }
     }
 
-    private Task<TxnResponse> SendAsync(KeyChange change, bool checksOnly, Call call)
+    private async Task<TxnResponse> SendAsync(KeyChange change, bool checksOnly, Call call)
     {
         if (change.ExceededLimit() is { } limit)
         {
             throw ChangeCall.TooLarge(client, limit);
         }
 
-        return Guard(change.ToTransaction(), async guarded =>
+        var before = await _changes.ProbeAsync(call).ConfigureAwait(false);
+        var (transaction, counts) = change.ToRequest(isForKv: before is not null);
+        return await Guard(transaction, async guarded =>
         {
-            KeyCount[] counts = change.Scope is { } scope ? [scope.Keys] : [];
             var request = new ApplyRequest { Txn = guarded, Counts = counts, CheckOnly = checksOnly };
-            var response = await _changes.SendAsync(request, call).ConfigureAwait(false);
+            var response = await _changes.SendAsync(request, before, call).ConfigureAwait(false);
             // A check evaluates no conditions, so the guard must not take its response for a lost lock.
             response.Succeeded |= checksOnly;
             return response;
-        });
+        }).ConfigureAwait(false);
     }
 }

@@ -12,6 +12,8 @@ internal readonly record struct Difference(KeyValue? Before, KeyValue? After)
 
     public bool ChangesValue => Before is null || After is null || !Before.Value.SequenceEqual(After.Value);
 
+    public bool ChangesRevision => (Before?.ModRevision ?? 0) != (After?.ModRevision ?? 0);
+
     /// <summary>Pairs the rows of two lists that are sorted by key, without loading either into
     /// memory.</summary>
     public static IEnumerable<Difference> Pairs(IEnumerable<KeyValue> before, IEnumerable<KeyValue> after)

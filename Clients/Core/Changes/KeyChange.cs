@@ -11,15 +11,22 @@ internal sealed record KeyChange(IReadOnlyList<Difference> Differences)
 
     public const int BytesMax = 64 << 20;
 
-    /// <summary>A range in which no other key may have changed either, with its number of keys at a
-    /// revision.</summary>
-    public (KeyCount Keys, long Revision)? Scope { get; init; }
+    /// <summary>The maximum number of conditions of a change, which leaves room for those of locks.</summary>
+    private const int ConditionsMax = 2 * KeysMax + 512;
+
+    /// <summary>The keys that must not have changed either.</summary>
+    public ComparedKeys? Compared { get; init; }
 
     /// <summary>Whether the keys are written in any state.</summary>
     public bool IsUnconditional { get; init; }
 
-    /// <summary>The number of keys that the change leaves out, because their leases have ended.</summary>
-    public int Skipped { get; init; }
+    /// <summary>The revision that the change reverts; 0 if it is not an undo.</summary>
+    public long Undoes { get; init; }
+
+    public int OwnKeysLeftOut { get; init; }
+
+    /// <summary>The number of expiring keys that a copy from a past revision leaves out.</summary>
+    public int ExpiringLeftOut { get; init; }
 
     /// <summary>Returns the limit that a change of this size exceeds; null if there is none.</summary>
     public static string? ExceededLimit(long keys, long bytes)
@@ -40,24 +47,54 @@ internal sealed record KeyChange(IReadOnlyList<Difference> Differences)
         return ExceededLimit(Math.Max(deleted, Differences.Count - deleted), bytes);
     }
 
-    public TxnRequest ToTransaction()
+    /// <param name="isForKv">False for an ordinary transaction, which has few conditions and cannot count
+    /// keys.</param>
+    public (TxnRequest Txn, KeyCount[] Counts) ToRequest(bool isForKv)
     {
-        List<Compare> conditions = [];
-        if (!IsUnconditional)
+        // If the conditions do not all fit, the last ones give way to those of the compared ranges.
+        var putsFirst = Differences.OrderBy(one => one.After is null);
+        List<Compare> conditions = IsUnconditional ? [] : [.. putsFirst.Select(ConditionOf)];
+        List<KeyCount> counts = [];
+        if (Compared is not null)
         {
-            conditions.AddRange(
-                Differences.Select(d => Compare.ModifiedAt(d.Key, d.Before?.ModRevision ?? 0)));
+            HashSet<string> written = [.. Differences.Select(one => KvText.Decode(one.Key))];
+            var limit = Math.Max(conditions.Count, isForKv ? ConditionsMax : ChangeCall.SmallOperationsMax);
+            var guards = Compared.ExactConditions(written, counts);
+            var isExact = conditions.Count + guards.Count + (isForKv ? counts.Count : 0) <= limit;
+            if (!isExact || !isForKv)
+            {
+                // Without counts, only a condition for the key itself notices its deletion.
+                counts.Clear();
+                var named = isExact ? Compared.Folders.SelectMany(Compared.RowsIn) : Compared.Rows;
+                conditions.AddRange(named
+                    .Where(row => Compared.Includes(row) && !written.Contains(KvText.Decode(row.Key)))
+                    .Select(row => Compare.ModifiedAt(row.Key, row.ModRevision)));
+            }
+
+            conditions = [.. (isExact ? guards : Compared.CoarseConditions()).Concat(conditions).Take(limit)];
         }
 
-        if (Scope is var (keys, revision))
+        var operations = Differences.Select(one => one.ToOperation());
+        return (new() { Compare = [.. conditions], Success = [.. operations] }, [.. counts]);
+    }
+
+    /// <summary>Fails, and names the keys, if any key is no longer in its first state.</summary>
+    /// <param name="current">The keys of the differences as they are now.</param>
+    public void RequireUnchanged(ClusterClient client, List<KeyValue> current)
+    {
+        var byKey = current.ToDictionary(row => KvText.Decode(row.Key));
+        List<Difference> states = [];
+        foreach (var one in Differences.OrderBy(one => one.Key, KeyBytes.Order))
         {
-            // This misses only deletions, which the number of keys reveals.
-            var notNewer = Compare.ModifiedAt(keys.Key, revision + 1);
-            (notNewer.RangeEnd, notNewer.Result) = (keys.RangeEnd, CompareResult.Less);
-            conditions.Add(notNewer);
+            byKey.TryGetValue(KvText.Decode(one.Key), out var now);
+            var keepsLease = NeedsOnlyLease(one) && now?.Lease == one.Before!.Lease;
+            if (!keepsLease && (now ?? one.Before) is not null)
+            {
+                states.Add(new(one.Before, now));
+            }
         }
 
-        return new() { Compare = [.. conditions], Success = [.. Differences.Select(d => d.ToOperation())] };
+        ChangeWriter.RequireSameRevisions(client, states);
     }
 
     /// <summary>Returns at most this many differences. A deletion stays with the put before it, so that a
@@ -75,7 +112,15 @@ internal sealed record KeyChange(IReadOnlyList<Difference> Differences)
         return this with
         {
             Differences = [.. Enumerable.Range(start, end - start).Select(at => Differences[at])],
-            Scope = start == 0 ? Scope : null,
+            Compared = start == 0 ? Compared : Compared?.WithoutRanges(),
         };
     }
+
+    /// <summary>The program that owns an ignored expiring key may rewrite it, but must keep its
+    /// lease.</summary>
+    private bool NeedsOnlyLease(Difference one) => one.HadLease && Compared?.Includes(one.Before!) == false;
+
+    private Compare ConditionOf(Difference one) => NeedsOnlyLease(one)
+        ? new() { Target = CompareTarget.Lease, Key = one.Key, Lease = one.Before!.Lease }
+        : Compare.ModifiedAt(one.Key, one.Before?.ModRevision ?? 0);
 }

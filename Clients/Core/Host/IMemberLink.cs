@@ -50,6 +50,12 @@ internal readonly record struct Attempt(
     /// <summary>The name of the header for <see cref="Comment"/>.</summary>
     public const string CommentHeader = "kv-comment";
 
+    /// <summary>The name of the header for <see cref="Link"/>.</summary>
+    public const string LinkHeader = "kv-change";
+
+    /// <summary>How a write relates to other revisions; null if it does not.</summary>
+    public string? Link { get; init; }
+
     /// <summary>The percent-encoded comment of a write; null for none.</summary>
     public string? Comment { get; init; }
 

@@ -61,6 +61,16 @@ internal static class KeyBytes
     public static RangeRequest PrefixRange(byte[] prefix) =>
         new() { Key = PrefixStart(prefix), RangeEnd = PrefixEnd(prefix) };
 
+    public static bool IsOpen(byte[] end) => Compare(end, Open) == 0;
+
+    public static bool Contains(this RangeRequest range, byte[] key) => range.RangeEnd is { Length: > 0 } end
+        ? Compare(range.Key, key) <= 0 && IsBefore(key, end)
+        : Compare(range.Key, key) == 0;
+
+    /// <summary>Both ranges must have an end.</summary>
+    public static bool Overlaps(this RangeRequest range, RangeRequest other) =>
+        IsBefore(range.Key, other.RangeEnd!) && IsBefore(other.Key, range.RangeEnd!);
+
     /// <summary>Returns a text for messages, such as "prefix 'job/'".</summary>
     public static string Describe(byte[] start, byte[]? end)
     {
@@ -78,4 +88,6 @@ internal static class KeyBytes
             ? $"prefix '{KvText.Decode(start)}'"
             : $"keys from '{KvText.Decode(start)}' to '{KvText.Decode(end)}'";
     }
+
+    private static bool IsBefore(byte[] key, byte[] end) => IsOpen(end) || Compare(key, end) < 0;
 }

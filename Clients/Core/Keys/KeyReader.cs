@@ -4,7 +4,8 @@ namespace Kv.Client.Core;
 
 /// <summary>Reads ranges and scattered keys, all at the revision of its first read. The cost depends on the
 /// keys that were asked for, and not on those between them.</summary>
-internal sealed class KeyReader(ClusterClient client, Call call)
+/// <param name="revision">The revision to read instead of that of the first read.</param>
+internal sealed class KeyReader(ClusterClient client, Call call, long revision = 0)
 {
     /// <summary>One range is cheaper than single keys unless it has this many times as many.</summary>
     private const int WasteMax = 4;
@@ -12,11 +13,13 @@ internal sealed class KeyReader(ClusterClient client, Call call)
     private int _rangesMax = ChangeCall.OperationsDefault;
 
     /// <summary>0 before the first read.</summary>
-    public long Revision { get; private set; }
+    public long Revision { get; private set; } = revision;
+
+    public RangePager Pager(RangeRequest range) => new(client, range with { Revision = Revision });
 
     public async Task<List<KeyValue>> ReadAsync(RangeRequest range)
     {
-        var pager = new RangePager(client, range with { Revision = Revision });
+        var pager = Pager(range);
         var rows = await pager.ReadAllAsync(call).ConfigureAwait(false);
         Revision = pager.Revision;
         return rows;

@@ -41,6 +41,12 @@ internal sealed record ChangeListRequest : IRequest<ChangeListResponse>
     /// <summary>The maximum number of revisions.</summary>
     public long Limit { get; init; }
 
+    public bool KeysOnly { get; init; }
+
+    /// <summary>Whether to list all revisions of the command that has made the one requested
+    /// revision.</summary>
+    public bool WholeChange { get; init; }
+
     public byte[]? PageToken { get; init; }
 }
 
@@ -50,6 +56,9 @@ internal sealed class ChangeListResponse : Response
 
     /// <summary>Empty on the last page. The next page may continue the last revision of this one.</summary>
     public byte[] PageToken { get; set; } = [];
+
+    /// <summary>Confirms <see cref="ChangeListRequest.WholeChange"/>, which Kv 0.7.0 ignores.</summary>
+    public bool IsWholeChange { get; set; }
 }
 
 /// <summary>What one revision did to a range of keys, and who made it.</summary>
@@ -67,7 +76,18 @@ internal sealed record ChangeRecord
 
     public string Comment { get; init; } = "";
 
+    /// <summary>The first revision of the same command; 0 if this is the first.</summary>
+    public long Continues { get; init; }
+
+    /// <summary>The revision that this one reverts; 0 if it is not an undo.</summary>
+    public long Undoes { get; init; }
+
+    /// <summary>Whether the command may have other revisions, which are unknown.</summary>
+    public bool IsFragment { get; init; }
+
     public WatchEvent[] Events { get; init; } = [];
+
+    public long FirstRevision => Continues > 0 ? Continues : Revision;
 
     public DateTimeOffset? Moment => Time == 0 ? null : DateTimeOffset.FromUnixTimeMilliseconds(Time);
 }

@@ -76,6 +76,16 @@ internal sealed class Compare
     /// <summary>The key was last written at this revision; with 0, the key does not exist.</summary>
     public static Compare ModifiedAt(byte[] key, long revision) =>
         new() { Target = CompareTarget.Mod, Key = key, ModRevision = revision };
+
+    /// <summary>No key of the range was written after this revision. A deletion goes unnoticed.</summary>
+    public static Compare NotNewer(byte[] start, byte[] end, long revision) => new()
+    {
+        Target = CompareTarget.Mod,
+        Result = CompareResult.Less,
+        Key = start,
+        RangeEnd = end,
+        ModRevision = revision + 1,
+    };
 }
 
 /// <summary>One operation of a transaction. Exactly one property is set.</summary>

@@ -12,7 +12,8 @@ internal static class TaskKeys
     private const string RecordName = "/record";
     private const int NameLengthMax = 100;
 
-    private static readonly byte[] RootBytes = Encoding.UTF8.GetBytes(Root);
+    /// <summary>The range with the keys of all tasks.</summary>
+    public static readonly RangeRequest All = StartingWith("");
 
     /// <exception cref="FormatException">The name is invalid.</exception>
     public static string Check(string name) => IsName(name)
@@ -23,7 +24,7 @@ internal static class TaskKeys
     public static byte[] Record(string name) => Encoding.UTF8.GetBytes(Root + name + RecordName);
 
     public static bool IsRecord(byte[] key) =>
-        KeyBytes.Begins(key, RootBytes) && NameOf(key) is { } name && key.SequenceEqual(Record(name));
+        All.Contains(key) && NameOf(key) is { } name && key.SequenceEqual(Record(name));
 
     public static byte[] Claim(string name, long lease) => Encoding.UTF8.GetBytes($"{Root}{name}/{lease:x}");
 

@@ -45,8 +45,29 @@ internal sealed class DeleteCommand : CtlCommand
             await WarnOfRangeAsync(connection, request);
         }
 
-        var response = await connection.WriteAsync(Rpc.DeleteRange, request, comment: run.Get(_comment));
+        var comment = run.Get(_comment);
+        var response = request.RangeEnd.IsEmpty || ProgramName.IsEtcdctl
+            ? await connection.WriteAsync(Rpc.DeleteRange, request, comment: comment)
+            : await RemoveManyAsync(connection, request, comment);
         run.Print(KeyReplies.Of(response));
+    }
+
+    private static async Task<DeleteRangeResponse> RemoveManyAsync(
+        Connection connection, DeleteRangeRequest request, string? comment)
+    {
+        var intent = new RemoveIntent(new() { Key = request.Key.ToCore(), RangeEnd = request.RangeEnd.ToCore() })
+        {
+            ReturnsKeys = request.PrevKv,
+        };
+        var writer = new ChangeWriter(connection.Core, maySplit: true);
+        var call = new Call(CancellationToken.None) { Comment = comment, Command = new() };
+        var removed = await writer.RemoveAsync(await writer.PlanRemovalAsync(intent, call), call);
+        return new()
+        {
+            Header = removed.Header.ToWire(),
+            Deleted = removed.Deleted,
+            PrevKvs = { removed.PrevKvs.Select(row => row.ToWire()) },
+        };
     }
 
     /// <summary>Under the name etcdctl, people get time to press Ctrl+C.</summary>

@@ -12,7 +12,8 @@ using Kv.Node.Protocol;
 
 namespace Kv.Node.Console.Changes;
 
-/// <summary>Serves the console's requests to preview and to apply a change of keys.</summary>
+/// <summary>Serves the console's requests to preview and to apply a change of keys, and to export
+/// keys.</summary>
 internal sealed class ChangeEndpoint(ReplicatedStore store, RpcCatalog rpcs, RpcGate gate)
 {
     /// <summary>The largest change in Base64, with the names of its fields.</summary>
@@ -28,15 +29,30 @@ internal sealed class ChangeEndpoint(ReplicatedStore store, RpcCatalog rpcs, Rpc
 
     /// <exception cref="EtcdException">The member is not ready.</exception>
     /// <exception cref="JsonException">The body is malformed.</exception>
-    public async Task ServeAsync(HttpContext context, bool writes)
+    public Task ServeAsync(HttpContext context, bool writes) =>
+        RespondAsync(context, BodyBytesMax, stop => AnswerAsync(context, writes, stop));
+
+    /// <inheritdoc cref="ServeAsync"/>
+    public Task ExportAsync(HttpContext context) => RespondAsync(context, SmallBodyBytesMax, async stop =>
+    {
+        var order = await JsonSerializer.DeserializeAsync(context.Request.Body, ChangeJson.Default.ExportOrder, stop)
+            ?? throw new JsonException("expected a range");
+        using var link = new LocalLink(rpcs, gate, context);
+        using var client = link.NewClient();
+        var page = await Task.Run(() => ExportPage.ReadAsync(client, order, stop), stop);
+        return JsonSerializer.Serialize(page, ChangeJson.Default.ExportPage);
+    });
+
+    private static async Task RespondAsync(
+        HttpContext context, int bodyBytesMax, Func<CancellationToken, Task<string>> answer)
     {
         context.Response.Headers.CacheControl = "no-store";
-        BodyLimit.Set(context, BodyBytesMax);
+        BodyLimit.Set(context, bodyBytesMax);
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted);
         limit.CancelAfter(TimeLimit);
         try
         {
-            await TextResponses.JsonAsync(context.Response, await AnswerAsync(context, writes, limit.Token));
+            await TextResponses.JsonAsync(context.Response, await answer(limit.Token));
         }
         catch (ChangeException problem)
         {

@@ -70,8 +70,8 @@ internal sealed record ChangePreview(long Revision, IReadOnlyList<PlannedKey> Ke
     /// <summary>The number of keys that are left out because of their leases.</summary>
     public int Skipped { get; init; }
 
-    /// <summary>The number of keys of locks and elections that are left out.</summary>
-    public int Claims { get; init; }
+    /// <summary>The number of keys of locks, elections and tasks that are left out.</summary>
+    public int OwnKeys { get; init; }
 
     /// <summary>The first keys that exist and get another value.</summary>
     public IReadOnlyList<byte[]> Overwritten { get; init; } = [];
@@ -89,6 +89,8 @@ internal sealed record ChangeOutcome(string? Conflict, bool IsCertain);
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
     NumberHandling = JsonNumberHandling.AllowReadingFromString)]
 [JsonSerializable(typeof(ChangeOrder))]
+[JsonSerializable(typeof(ExportOrder))]
+[JsonSerializable(typeof(ExportPage))]
 [JsonSerializable(typeof(ChangePreview))]
 [JsonSerializable(typeof(ChangeOutcome))]
 internal sealed partial class ChangeJson : JsonSerializerContext;

@@ -19,34 +19,26 @@ internal sealed class ChangeRun : IDisposable
     private readonly ChangeOrder _order;
     private readonly Call _call;
     private readonly ClusterClient _client;
-    private readonly ChangePlanner _planner;
     private readonly ChangeWriter _writer;
 
     public ChangeRun(LocalLink link, ChangeOrder order, CancellationToken stop)
     {
         (_link, _order, _call) = (link, order, stop);
-        var options = new CoreOptions(
-            [LocalLink.Address], _ => link, failure => new ChangeException(failure), new SystemRuntime());
-        _client = new(options with { IsCommand = true });
-        _planner = new(_client, link, order, _call);
+        _client = link.NewClient();
         _writer = new(_client, maySplit: false);
     }
 
     /// <summary>Fails if the cluster would refuse the change.</summary>
     public async Task<ChangePreview> PreviewAsync(long revision)
     {
-        _link.NewestRevision = revision;
         if (_order.Action == ChangeAction.Delete)
         {
-            var first = _planner.Folder with { KeysOnly = true, Limit = ListedMax };
-            var found = await _client.SendAsync(first, _call);
-            return new(revision, [.. found.Kvs.Select(row => Describe(new(row, null), hasValue: false))])
-            {
-                Deleted = found.Count,
-            };
+            var removal = await PlanRemovalAsync(revision);
+            var first = removal.Listed.Select(row => Describe(new(row, null), hasValue: false));
+            return new(revision, [.. first]) { Deleted = removal.Count, OwnKeys = removal.OwnKeysLeftOut };
         }
 
-        var change = await _planner.PlanAsync();
+        var change = await PlanAsync(revision);
         await _writer.CheckAsync(change, _call);
         var all = change.Differences;
         var isSmall = all.Sum(one => (long)one.Key.Length + (one.After?.Value.Length ?? 0)) <= ShownBytesMax;
@@ -57,8 +49,8 @@ internal sealed class ChangeRun : IDisposable
             Added = all.Count(one => one.Before is null),
             Changed = changed.Count,
             Deleted = all.Count(one => one.After is null),
-            Skipped = _planner.Skipped,
-            Claims = _planner.Claims,
+            Skipped = change.ExpiringLeftOut,
+            OwnKeys = change.OwnKeysLeftOut,
             Overwritten = [.. changed.Take(OverwrittenMax).Select(one => one.Key)],
         };
     }
@@ -70,11 +62,16 @@ internal sealed class ChangeRun : IDisposable
             throw _client.Fail(FailureKind.Refused, RpcCode.InvalidArgument, "the change needs a preview");
         }
 
-        _link.NewestRevision = approval.Revision;
         _link.Identity = (id, approval.Revision);
         try
         {
-            return await (_order.Action == ChangeAction.Delete ? DeleteAsync() : WriteAsync(approval));
+            if (_order.Action != ChangeAction.Delete)
+            {
+                return await WriteAsync(approval);
+            }
+
+            await _writer.RemoveAsync(await PlanRemovalAsync(approval.Revision), _call);
+            return new(Conflict: null, IsCertain: true);
         }
         catch (ChangeException conflict) when (conflict.Is(FailureKind.Conflict))
         {
@@ -97,32 +94,64 @@ internal sealed class ChangeRun : IDisposable
 
     private async Task<ChangeOutcome> WriteAsync(Approval approval)
     {
-        var change = await _planner.PlanAsync();
+        var change = await PlanAsync(approval.Revision);
         // Leases have no history, so they are the only input that can differ from the preview.
         if (change.Differences.Count != approval.Count)
         {
             return new("A lease of these keys has ended in the meantime.", IsCertain: false);
         }
 
-        // After a conflict, the writer reads the present keys in order to name those that have changed.
-        _link.NewestRevision = long.MaxValue;
         await _writer.WriteAsync(change, _call);
         return new(Conflict: null, IsCertain: true);
     }
 
-    /// <summary>One operation deletes the range, so a folder of any size fits into one revision.</summary>
-    private async Task<ChangeOutcome> DeleteAsync()
+    private Task<KeyRemoval> PlanRemovalAsync(long revision)
     {
-        var guarded = await _planner.GuardAsync(new([]));
-        var keys = guarded.Scope!.Value.Keys;
-        var txn = new TxnRequest
-        {
-            Compare = guarded.ToTransaction().Compare,
-            Success = [new() { DeleteRange = new() { Key = keys.Key, RangeEnd = keys.RangeEnd } }],
-        };
-        var response = await new ChangeCall(_client).SendAsync(new() { Txn = txn, Counts = [keys] }, _call);
-        return new(
-            response.Succeeded ? null : "Keys in this folder have changed in the meantime.",
-            _link.RecognizesRepeats);
+        _link.LimitsReads = false;
+        var intent = new RemoveIntent(KeyBytes.PrefixRange(Required(_order.Key))) { IsReviewed = true };
+        return new ChangePlanner(_client, _call, revision).PlanRemovalAsync(intent);
     }
+
+    private async Task<KeyChange> PlanAsync(long revision)
+    {
+        if (_order.Action != ChangeAction.Write)
+        {
+            return await new ChangePlanner(_client, _call, revision).PlanAsync(ReadIntent());
+        }
+
+        var key = Required(_order.Key);
+        var before = new KeyValue { Key = key, ModRevision = _order.ModRevision };
+        var after = _order.Value is { } value
+            ? new KeyValue { Key = key, Value = value, Lease = _order.Lease }
+            : null;
+        return new([new(before, after)]);
+    }
+
+    private Intent ReadIntent() => _order.Action switch
+    {
+        ChangeAction.Copy => ReadTransfer(isMove: false) with { SourceRevision = _order.Revision },
+        ChangeAction.Rename => ReadTransfer(isMove: true),
+        ChangeAction.Restore => new RestoreIntent(KeyBytes.PrefixRange(Required(_order.Key)), _order.Revision),
+        ChangeAction.Import => new ImportIntent(ReadRows()) { KeepsExisting = _order.KeepsExisting },
+        _ => throw Invalid("unknown action"),
+    };
+
+    /// <summary>The user sees the overwritten keys in the preview.</summary>
+    private TransferIntent ReadTransfer(bool isMove) =>
+        new([new(Required(_order.Key), Required(_order.Target), _order.IsFolder)], isMove) { MayReplace = true };
+
+    private List<KeyValue> ReadRows()
+    {
+        var rows = (_order.Rows ?? [])
+            .Select(row => new KeyValue { Key = Required(row?.Key), Value = row!.Value ?? [] }).ToList();
+        var bytes = rows.Sum(row => (long)row.Key.Length + row.Value.Length);
+        return KeyChange.ExceededLimit(rows.Count, bytes) is { } limit
+            ? throw ChangeCall.TooLarge(_client, limit)
+            : [.. rows.OrderBy(row => row.Key, KeyBytes.Order)];
+    }
+
+    private byte[] Required(byte[]? key) => key is { Length: > 0 } ? key : throw Invalid("a key is missing");
+
+    private Exception Invalid(string message) =>
+        _client.Fail(FailureKind.Refused, RpcCode.InvalidArgument, message);
 }

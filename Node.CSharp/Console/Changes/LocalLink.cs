@@ -23,16 +23,15 @@ internal sealed class LocalLink(RpcCatalog rpcs, RpcGate gate, HttpContext conte
 
     private long _readBytes;
 
-    /// <summary>Reads see nothing newer than this revision, so that a plan can be made again with the same
-    /// result.</summary>
-    public long NewestRevision { get; set; } = long.MaxValue;
-
     /// <summary>Replaces the id that the core gives a write, because the browser repeats its request after a
     /// lost response.</summary>
     public (byte[] Id, long AfterRevision)? Identity { get; set; }
 
     /// <summary>False if the cluster has older members, and so does not recognize a repeated write.</summary>
     public bool RecognizesRepeats { get; private set; } = true;
+
+    /// <summary>False if the caller keeps only one page of its reads at a time.</summary>
+    public bool LimitsReads { get; set; } = true;
 
     public TimeSpan Silence => TimeSpan.Zero;
 
@@ -48,6 +47,14 @@ internal sealed class LocalLink(RpcCatalog rpcs, RpcGate gate, HttpContext conte
             _ => throw new ArgumentOutOfRangeException(nameof(request)),
         };
         return (T)response;
+    }
+
+    /// <summary>Creates a client that uses only this link.</summary>
+    public ClusterClient NewClient()
+    {
+        var options =
+            new CoreOptions([Address], _ => this, failure => new ChangeException(failure), new SystemRuntime());
+        return new(options with { IsCommand = true });
     }
 
     public Task ProbeAsync(Attempt attempt) => Task.CompletedTask;
@@ -72,17 +79,14 @@ internal sealed class LocalLink(RpcCatalog rpcs, RpcGate gate, HttpContext conte
 
     private async Task<RangeResponse> ReadAsync(RangeRequest read, Attempt attempt)
     {
-        var response = (await InvokeAsync(rpcs.Range, Limited(read).ToWire(), attempt)).ToCore();
+        var response = (await InvokeAsync(rpcs.Range, read.ToWire(), attempt)).ToCore();
         CountBytes(response.Kvs);
         return response;
     }
 
     private async Task<TxnResponse> RunAsync(TxnRequest txn, Attempt attempt)
     {
-        var operations = txn.Success
-            .Select(one => one.Range is { } read ? new RequestOp { Range = Limited(read) } : one);
-        var limited = new TxnRequest { Compare = txn.Compare, Success = [.. operations] };
-        var response = (await InvokeAsync(rpcs.Txn, limited.ToWire(), attempt)).ToCore();
+        var response = (await InvokeAsync(rpcs.Txn, txn.ToWire(), attempt)).ToCore();
         CountBytes(response.Responses.SelectMany(one => one.Range?.Kvs ?? []));
         return response;
     }
@@ -111,16 +115,10 @@ internal sealed class LocalLink(RpcCatalog rpcs, RpcGate gate, HttpContext conte
         return new() { Header = lease.Header.ToCore(), Id = lease.ID, Ttl = lease.TTL };
     }
 
-    private RangeRequest Limited(RangeRequest read)
-    {
-        var isNewer = read.Revision == 0 || read.Revision > NewestRevision;
-        return isNewer && NewestRevision != long.MaxValue ? read with { Revision = NewestRevision } : read;
-    }
-
     private void CountBytes(IEnumerable<KeyValue> rows)
     {
         _readBytes += rows.Sum(row => (long)row.Key.Length + row.Value.Length + RowOverheadBytes);
-        if (_readBytes > ReadBytesMax)
+        if (LimitsReads && _readBytes > ReadBytesMax)
         {
             throw new ChangeException(new(
                 FailureKind.TooLarge,

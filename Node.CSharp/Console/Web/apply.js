@@ -17,7 +17,7 @@ const askingMs = 30_000;
 const pauseMs = 1_000;
 
 /**
- * Returns what an order would do now: { revision, added, changed, deleted, skipped, claims, overwritten,
+ * Returns what an order would do now: { revision, added, changed, deleted, skipped, ownKeys, overwritten,
  * keys }. ChangeOrder on the node describes the fields of an order.
  */
 export function preview(order, signal) {

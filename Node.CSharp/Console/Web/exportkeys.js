@@ -5,28 +5,20 @@ import { label, labelled, utf8 } from './bytes.js';
 import { Pending, proposeChange } from './change.js';
 import { exportLines } from './commands.js';
 import { fill, make, showCount } from './dom.js';
-import { isClaim, rowOf } from './keychange.js';
 import { footerLine, headerLine, keyLine } from './keyfile.js';
 import { drawList, showLeftOut } from './plan.js';
 import { save } from './value.js';
 
-/** Number of keys to read at a time, with and without their values. */
-const pageSize = 1_000;
-const namesPageSize = 10_000;
-
 const listedMax = 100;
 
-/**
- * Saves the keys that the user may read in a folder, at one revision (0 means the latest). A file has no leases, so an import
- * would make an expiring key permanent.
- */
+/** Saves the keys that the user may read in a folder, at one revision (0 means the latest). */
 export async function exportKeys(folder, { ranges, revision }, signal) {
   const name = `${(utf8(folder) ?? '').replace(/[^\w.-]+/g, '-').replace(/^-+|-+$/g, '') || 'keys'}.jsonl`;
   const progress = make('progress', { 'aria-label': 'Progress', hidden: true, value: 0 });
   const list = make('div', { class: 'planned' });
   const ended = new AbortController();
   let at = revision;
-  /** { count, leased }, or the error that prevented counting. */
+  /** { count, ownKeys }, or the error that prevented counting. */
   let found = null;
   survey().catch(error => error).then(result => {
     found = result;
@@ -40,8 +32,7 @@ export async function exportKeys(folder, { ranges, revision }, signal) {
         throw found ?? new Pending('Checking the keys …');
       }
 
-      const leftOut = found.leased === 0 ? ''
-        : ` An export leaves out ${showCount(found.leased, 'key')} with a lease: expiring keys, and those of locks and elections.`;
+      const leftOut = showLeftOut(found);
       if (found.count === 0) {
         throw new Error(`There are no keys to export.${leftOut}`);
       }
@@ -52,51 +43,47 @@ export async function exportKeys(folder, { ranges, revision }, signal) {
     lines: () => revision > 0 ? null : exportLines(folder, name),
     async act(closed) {
       const parts = [headerLine(at, folder)];
-      let [count, skipped] = [0, 0];
+      let count = 0;
       Object.assign(progress, { max: found.count, value: 0, hidden: false });
-      for await (const rows of read({ limit: String(pageSize), serializable: true }, closed)) {
-        const permanent = rows.filter(({ lease }) => lease === '0');
+      for await (const { keys } of read(false, closed)) {
         // Browsers can store blobs on disk.
-        parts.push(new Blob(permanent.map(({ key, value }) => keyLine(key, value))));
-        count += permanent.length;
-        skipped += rows.filter(row => row.lease !== '0' && !isClaim(row)).length;
+        parts.push(new Blob(keys.map(({ key, value }) => keyLine(atob(key), atob(value)))));
+        count += keys.length;
         progress.value = count;
       }
 
       save(new Blob([...parts, footerLine(count)]), name);
-      return { count, skipped };
+      return count;
     },
-    done: ({ count, skipped }) => `${showCount(count, 'key')} exported.${showLeftOut({ skipped })}`,
+    done: count => `${showCount(count, 'key')} exported.`,
     button: 'Export',
     isDownload: true,
   }, signal).finally(() => ended.abort());
 
   async function survey() {
     const listed = [];
-    let [count, leased] = [0, 0];
-    for await (const rows of read({ limit: String(namesPageSize), keys_only: true }, ended.signal)) {
-      const permanent = rows.filter(({ lease }) => lease === '0');
-      listed.push(...permanent.slice(0, listedMax - listed.length));
-      count += permanent.length;
-      leased += rows.length - permanent.length;
+    let [count, ownKeys] = [0, 0];
+    for await (const { keys, leftOut } of read(true, ended.signal)) {
+      listed.push(...keys.slice(0, listedMax - listed.length).map(({ key }) => atob(key)));
+      count += keys.length;
+      ownKeys += leftOut;
     }
 
-    const items = listed.map(({ key }) => make('div', null, make('span', { class: 'name' }, labelled(key))));
+    const items = listed.map(key => make('div', null, make('span', { class: 'name' }, labelled(key))));
     fill(list, count > 0 && drawList(items, count));
-    return { count, leased };
+    return { count, ownKeys };
   }
 
-  /** Yields the rows page by page. The first response fixes the revision for all later ones. */
-  async function* read(options, stopped) {
+  /** Yields the pages of the export. The first response fixes the revision for all later ones. */
+  async function* read(keysOnly, stopped) {
     for (const range of ranges) {
-      let start = range.key;
-      while (start !== null) {
-        const request = { ...range, ...options, key: start, revision: String(at) };
-        const { header, kvs = [], more } = await call('/v3/kv/range', request, stopped);
-        const rows = kvs.map(rowOf);
-        at ||= Number(header.revision);
-        yield rows;
-        start = more ? btoa(`${rows.at(-1).key}\0`) : null;
+      let key = range.key;
+      while (key) {
+        const order = { key, rangeEnd: range.range_end, revision: at, keysOnly };
+        const page = await call('/console/api/export', order, stopped);
+        at ||= page.revision;
+        yield page;
+        key = page.next;
       }
     }
   }

@@ -197,13 +197,6 @@ export function rowOf(kv) {
   };
 }
 
-/** Whether a row is the claim of a client on a lock or election, like LockEntry.IsClaim in the clients. */
-export function isClaim({ key, value, lease, createRevision, modRevision }) {
-  const id = key.slice(key.lastIndexOf('/') + 1);
-  return lease !== '0' && key.includes('/') && (value.startsWith('kv-lock; ') || id.replace(/^0+/, '') === hex(lease) || id === lease
-    || (modRevision > createRevision && /^[0-9a-f]{15,16}$/i.test(id)));
-}
-
 function showLease(row) {
   return row && row.lease !== '0' ? hex(row.lease) : '';
 }

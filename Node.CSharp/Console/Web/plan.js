@@ -111,10 +111,10 @@ export function asFolder(name, separator) {
 }
 
 /** Returns the sentences about the keys that a change leaves out; empty for none. */
-export function showLeftOut({ skipped, claims = 0 }) {
+export function showLeftOut({ skipped = 0, ownKeys }) {
   const verb = skipped === 1 ? 'is' : 'are';
   return (skipped > 0 ? ` ${showCount(skipped, 'expiring key')} ${verb} skipped.` : '')
-    + (claims > 0 ? ' The keys of locks and elections are left out.' : '');
+    + (ownKeys > 0 ? ' The keys of locks, elections and tasks are left out.' : '');
 }
 
 function showOverwritten({ changed, overwritten }) {

@@ -5,7 +5,7 @@ import { explain } from './change.js';
 import { restoreFolderLines } from './commands.js';
 import { showBoth } from './differences.js';
 import { fill, make, showCount } from './dom.js';
-import { proposePlan, showLeftOut } from './plan.js';
+import { proposePlan } from './plan.js';
 
 /** Resolves to whether the folder was restored. */
 export function restoreFolder(folder, revision, signal) {
@@ -19,9 +19,7 @@ export function restoreFolder(folder, revision, signal) {
     below: both,
     warns: false,
     lines: () => restoreFolderLines(folder, revision),
-    done: previewed => previewed.skipped > 0
-      ? `Folder partly restored.${showLeftOut(previewed)}`
-      : 'Folder restored.',
+    done: 'Folder restored.',
     button: 'Restore',
     isWide: true,
   }, signal);

@@ -30,6 +30,8 @@ public abstract class ChangeCommandBase : KvConnectedCommandBase, ICommented
     [UnsetTransformation(false)]
     public SwitchParameter NonAtomic { get; set; }
 
+    private protected override bool IsWrite => true;
+
     /// <summary>The way out of a conflict, if repeating the command would fail again.</summary>
     private protected virtual string? ConflictAdvice => null;
 
@@ -55,6 +57,18 @@ public abstract class ChangeCommandBase : KvConnectedCommandBase, ICommented
         }
     }
 
+    private protected KeyChange PlanChange(Intent intent)
+    {
+        var writer = NewWriter();
+        var change = Run(writer, call => writer.PlanAsync(intent, call));
+        if (change.OwnKeysLeftOut > 0)
+        {
+            WriteVerbose($"Keys of locks, elections and tasks that are left out: {change.OwnKeysLeftOut}.");
+        }
+
+        return change;
+    }
+
     /// <summary>Fails if the cluster would refuse a change. A review may run under a user who only
     /// reads.</summary>
     private protected void Check(KeyChange change, bool isForOtherUser = false)
@@ -72,14 +86,12 @@ public abstract class ChangeCommandBase : KvConnectedCommandBase, ICommented
     }
 
     /// <summary>Shows the differences in the prompt or for -WhatIf, and has them written.</summary>
-    /// <param name="review">The change.</param>
-    /// <param name="write">Writes the change; by default, as it is.</param>
-    private protected void Apply(Review review, Func<List<Difference>>? write = null)
+    private protected void Apply(Review review)
     {
         var (target, summary) = (Printable.Text(review.Target), review.Summary);
         if (review.Change.Differences.Count == 0)
         {
-            Say($"There is nothing to do: all {review.Total} keys match {target}.");
+            Say(review.WhenEmpty ?? $"There is nothing to do: all {review.Total} keys match {target}.");
         }
         else if (ShouldProcess(
             $"Update the keys of {Used} to match {target}: {summary}.",
@@ -88,9 +100,9 @@ public abstract class ChangeCommandBase : KvConnectedCommandBase, ICommented
             out var reason))
         {
             var writer = NewWriter();
-            var written = write?.Invoke() ?? Run(writer, call => writer.WriteAsync(review.Change, call));
+            var written = Run(writer, call => writer.WriteAsync(review.Change, call));
             Emit(review, review.PassThru ? written : []);
-            Say($"{target}: {summary}.");
+            Say($"{Printable.Text(review.WhenDone ?? target)}: {summary}.");
         }
         else if (reason == ShouldProcessReason.WhatIf)
         {
@@ -132,6 +144,12 @@ internal sealed record Review(KeyChange Change, string Target, int Total, bool P
 {
     public Func<Difference, KvDifference> Describe { get; init; } =
         static one => new KvDifference(one.Before, one.After, ValueForm.Text);
+
+    /// <summary>Replaces the target in the report of the written change.</summary>
+    public string? WhenDone { get; init; }
+
+    /// <summary>Replaces the report for a change without differences.</summary>
+    public string? WhenEmpty { get; init; }
 
     public string Summary
     {

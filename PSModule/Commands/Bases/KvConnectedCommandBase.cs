@@ -14,6 +14,7 @@ namespace Kv.PowerShell.Commands;
 /// writes messages about requests to the verbose and debug streams.</summary>
 public abstract class KvConnectedCommandBase : KvCommandBase
 {
+    private readonly Dictionary<KvClient, CommandRevisions> _revisions = [];
     private KvConnection? _used;
     private KvConnection? _default;
     private object? _usedFor;
@@ -201,7 +202,7 @@ public abstract class KvConnectedCommandBase : KvCommandBase
     private protected T Send<T>(Func<KvClient, KvCall, Task<T>> request, TimeSpan timeout)
     {
         Session.FlushWrites();
-        var call = new KvCall(timeout, Stop) { Comment = (this as ICommented)?.Comment };
+        var call = NewCall(timeout);
         try
         {
             return Wait(request(Used.Client, call));
@@ -210,6 +211,37 @@ public abstract class KvConnectedCommandBase : KvCommandBase
         {
             WriteNotes(call);
         }
+    }
+
+    /// <summary>Returns the context of a request. All writes of a command in one cluster are one
+    /// change.</summary>
+    private protected KvCall NewCall(TimeSpan timeout)
+    {
+        if (this is not ICommented writer)
+        {
+            return new(timeout, Stop);
+        }
+
+        if (!_revisions.TryGetValue(Used.Client, out var revisions))
+        {
+            revisions = _revisions[Used.Client] = new();
+        }
+
+        revisions.IsEndless |= PipedItem is KvChange { Record: null };
+        return new(timeout, Stop) { Comment = writer.Comment, Command = revisions };
+    }
+
+    /// <summary>True for one of Kv's own keys that a read of many keys has returned. A command that receives
+    /// it leaves it out, as if it had selected the keys itself.</summary>
+    private protected bool LeavesOut(object? item)
+    {
+        if (item is not KvRow { IsOwn: true, IsNamed: false } row)
+        {
+            return false;
+        }
+
+        WriteVerbose($"Left out '{row.KeyText}', which belongs to a lock, an election or a task.");
+        return true;
     }
 
     /// <summary>Asks for confirmation, and then sends a change. Returns false if the user declines.</summary>

@@ -5,7 +5,7 @@ using Kv.PowerShell.Model;
 
 namespace Kv.PowerShell.Commands;
 
-/// <summary>Lists the changes of a key or a folder, newest first, one object per revision.</summary>
+/// <summary>Lists the changes of a key or a folder, newest first, one object per command.</summary>
 [Cmdlet(VerbsCommon.Get, "KvChange")]
 [OutputType(typeof(KvChangeSet))]
 public sealed class GetKvChangeCommand : KvConnectedCommandBase
@@ -36,7 +36,7 @@ public sealed class GetKvChangeCommand : KvConnectedCommandBase
         var count = 0;
         while (Send((_, call) => list.NextAsync(call)) is { } changes)
         {
-            changes.ForEach(change => WriteObject(new KvChangeSet(change)));
+            changes.ForEach(change => WriteObject(new KvChangeSet(change, range.ToRequest())));
             count += changes.Count;
         }
 

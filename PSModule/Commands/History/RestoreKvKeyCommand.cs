@@ -85,6 +85,11 @@ public sealed class RestoreKvKeyCommand : ChangeCommandBase
     /// <inheritdoc/>
     protected override void ProcessRecord() => Try(Key, () =>
     {
+        if (LeavesOut(PipedItem))
+        {
+            return;
+        }
+
         var isPrefix = Prefix || Key.EndsWith("/", StringComparison.Ordinal);
         var range = isPrefix ? KeyRange.UserPrefix(Key, !IsPiped(nameof(Key))) : KeyRange.Single(Key);
         var wanted = From is null ? ReadHistory(range) : ReadBackup(range, BackupAddress(From));
@@ -96,27 +101,19 @@ public sealed class RestoreKvKeyCommand : ChangeCommandBase
             };
         }
 
-        var stored = new RangeRequest { Key = range.Start, RangeEnd = range.End };
-        var (differences, skipped) =
-            Send((client, call) => KeyRestore.CompareAsync(client.Core, stored, wanted, call));
-        if (skipped > 0)
+        var change = PlanChange(new RestoreIntent(range.ToRequest(), Revision)
         {
-            WriteWarning($"{Target}: keys skipped because their leases have ended or are newer: {skipped}.");
-        }
-
-        RequireFolder(range, differences);
-        if (_point?.EndsWith("incomplete", StringComparison.Ordinal) is true && differences.RemoveAll(static d => d.After is null) is > 0 and var kept)
-        {
-            WriteWarning(FormattableString.Invariant($"{Target}: keys not removed because the backup may have lost them: {kept}."));
-        }
-
-        Apply(
-            new(new(differences), _point is null ? Target : $"{Target} ({_point})", wanted.Length, PassThru));
+            Rows = wanted,
+            IsIncomplete = _point?.EndsWith("incomplete", StringComparison.Ordinal) is true,
+        });
+        RequireFolder(range, change.Differences);
+        var target = _point is null ? Target : $"{Target} ({_point})";
+        Apply(new(change, target, wanted.Length - change.OwnKeysLeftOut, PassThru));
     });
 
     /// <summary>Checks the differences, because a key outside the folder may exist only in the earlier
     /// state.</summary>
-    private static void RequireFolder(KeyRange range, List<Difference> differences)
+    private static void RequireFolder(KeyRange range, IEnumerable<Difference> differences)
     {
         var keys = differences.Select(static d => KvText.Decode(d.Key));
         if (range.FolderName is { } name

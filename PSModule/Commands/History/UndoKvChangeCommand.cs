@@ -16,6 +16,11 @@ public sealed class UndoKvChangeCommand : ChangeCommandBase
     [ValidateNotNull]
     public KvChangeSet? InputObject { get; set; }
 
+    /// <summary>Also reverts an undo, or a change that reaches beyond the keys that were listed.</summary>
+    [Parameter]
+    [UnsetTransformation(false)]
+    public SwitchParameter Force { get; set; }
+
     /// <summary>Returns the added, changed and removed keys. -WhatIf always does.</summary>
     [Parameter]
     public SwitchParameter PassThru { get; set; }
@@ -61,29 +66,17 @@ public sealed class UndoKvChangeCommand : ChangeCommandBase
 
     private void Undo(KvChangeSet undone)
     {
-        Comment ??= $"Undo revision {undone.Revision}";
-        var writer = NewWriter();
-        var change = Run(writer, async call =>
+        if (!undone.Origin!.HasSameCluster(Used))
         {
-            if (!undone.Origin!.HasSameCluster(Used))
-            {
-                throw new KvConnectionException(
-                    KvErrorId.ClusterMismatch,
-                    ErrorCategory.InvalidArgument,
-                    $"The change was made in {undone.Origin}, so it cannot be undone in {Used}.");
-            }
-
-            var planned = await KeyRestore.PlanUndoAsync(Used.Client.Core, undone.Revision, call)
-                .ConfigureAwait(false);
-            await writer.RequireUnchangedAsync(planned, call).ConfigureAwait(false);
-            return planned;
-        });
-        if (change.Skipped > 0)
-        {
-            WriteWarning($"Keys skipped because their leases have ended: {change.Skipped}.");
+            throw new KvConnectionException(
+                KvErrorId.ClusterMismatch,
+                ErrorCategory.InvalidArgument,
+                $"The change was made in {undone.Origin}, so it cannot be undone in {Used}.");
         }
 
-        Apply(
-            new(change, $"the state before revision {undone.Revision}", change.Differences.Count, PassThru));
+        Comment ??= $"Undo revision {undone.Revision}";
+        var change = PlanChange(new UndoIntent(undone.Revision, undone.Listed) { IsForced = Force });
+        var target = $"the state before revision {undone.FirstRevision}";
+        Apply(new(change, target, change.Differences.Count, PassThru));
     }
 }

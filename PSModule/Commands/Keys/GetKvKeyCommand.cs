@@ -121,6 +121,15 @@ public sealed class GetKvKeyCommand : KeySelectionCommandBase
         }
     }
 
+    /// <summary>After a refused read, the next command of the pipeline would take the keys for
+    /// complete.</summary>
+    private protected override bool EndsScript(KvException failure)
+    {
+        var isLast = MyInvocation.PipelinePosition >= MyInvocation.PipelineLength;
+        var isRefused = failure.Failure is not null && failure.ErrorId != KvErrorId.KeyNotFound;
+        return base.EndsScript(failure) || (isRefused && !(isLast && ToleratesErrors));
+    }
+
     private long ResolveRevision()
     {
         try
@@ -153,7 +162,7 @@ public sealed class GetKvKeyCommand : KeySelectionCommandBase
         var written = 0;
         foreach (var row in rows.Where(row => range.Matches(row.Key)))
         {
-            WriteRow(row);
+            WriteRow(row, range.IsSingle);
             if (++written == First)
             {
                 return;
@@ -166,12 +175,12 @@ public sealed class GetKvKeyCommand : KeySelectionCommandBase
         }
     }
 
-    private void WriteRow(KeyValue row)
+    private void WriteRow(KeyValue row, bool isNamed)
     {
         var form = KeysOnly ? ValueForm.None : AsJson ? ValueForm.Json : AsByteStream ? ValueForm.Bytes : ValueForm.Text;
         try
         {
-            WriteObject(new KvKey(row, form));
+            WriteObject(new KvKey(row, form) { IsNamed = isNamed });
         }
         catch (KvValueException failure)
         {

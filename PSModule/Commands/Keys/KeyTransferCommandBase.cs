@@ -54,6 +54,11 @@ public abstract class KeyTransferCommandBase : ChangeCommandBase
     /// <inheritdoc/>
     protected override void ProcessRecord()
     {
+        if (LeavesOut(PipedItem))
+        {
+            return;
+        }
+
         var count = _items.Count;
         Try(Key, Add);
         _hasFailed |= _items.Count == count;
@@ -99,26 +104,15 @@ public abstract class KeyTransferCommandBase : ChangeCommandBase
 
     private void Transfer(List<Renaming> renamings, bool writes)
     {
+        var intent = new TransferIntent(renamings, IsMove) { MayReplace = Force, MaySplit = NonAtomic };
+        if (!writes)
+        {
+            Check(PlanChange(intent));
+            return;
+        }
+
         var writer = NewWriter();
-        var transfer = new KeyTransfer(Used.Client.Core, IsMove, Force) { MaySplit = NonAtomic };
-        List<Difference> written = [];
-        if (writes)
-        {
-            written = Run(writer, call => writer.WriteAsync(() => transfer.PlanAsync(renamings, call), call));
-        }
-        else
-        {
-            Check(Run(writer, call => transfer.PlanAsync(renamings, call)));
-        }
-
-        if (renamings.Count == 1 && !renamings[0].IsPrefix && transfer.Claims.Count > 0)
-        {
-            throw KvValueException.InvalidArgument(
-                $"The key '{Key}' is a claim on a lock or election, which only its client may write.");
-        }
-
-        transfer.Claims.ForEach(
-            key => WriteVerbose($"Skipped the claim '{Printable.Line(KvText.Decode(key))}'."));
+        var written = Run(writer, call => writer.WriteAsync(intent, call));
         foreach (var row in written.Select(static one => one.After).OfType<KeyValue>().Where(_ => PassThru))
         {
             WriteObject(new KvKey(row, ValueForm.Text));

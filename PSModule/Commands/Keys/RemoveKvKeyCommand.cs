@@ -33,6 +33,8 @@ public sealed class RemoveKvKeyCommand : KeySelectionCommandBase, ICommented
     [ValidateLength(0, ChangeCommandBase.CommentLengthMax)]
     public string? Comment { get; set; }
 
+    private protected override bool IsWrite => true;
+
     private protected override bool FollowsInput => true;
 
     /// <inheritdoc/>
@@ -43,66 +45,58 @@ public sealed class RemoveKvKeyCommand : KeySelectionCommandBase, ICommented
             End(NothingNamed(), null);
         }
 
-        foreach (var range in Ranges())
+        var ranges = Ranges();
+        if (Selection == ByRow)
         {
-            Try(range.Target, () => Remove(range));
+            ranges = [.. ranges.Where((_, at) => !LeavesOut(InputObject![at]))];
         }
-    }
-
-    private void Remove(KeyRange range)
-    {
-        if (range.IsSingle)
-        {
-            RemoveSingle(range);
-        }
-        else if (range.Filter is null)
-        {
-            RemoveInterval(range);
-        }
-        else
-        {
-            RemoveMatching(range);
-        }
-    }
-
-    private void RemoveSingle(KeyRange range)
-    {
-        if (ShouldProcess(range.Description, "Remove") && Delete(range.Start, null) == 0)
-        {
-            throw KeyAdvice.NotFound(range.Start, IsPiped(nameof(Key)));
-        }
-    }
-
-    private void RemoveInterval(KeyRange range)
-    {
-        RequireFolder(range);
-        var counting = range.ToRequest() with { CountOnly = true };
-        var count = Send((client, call) => client.RangeAsync(counting, call)).Count;
-        if (count > 0 && MayRemoveMany(range, count))
-        {
-            Delete(range.Start, range.End);
-        }
-    }
-
-    private void RemoveMatching(KeyRange range)
-    {
-        var request = new RangeRequest { Key = range.Start, RangeEnd = range.End, KeysOnly = !PassThru };
-        var rows = Rows(request).Where(row => range.Matches(row.Key)).ToList();
-        if (rows.Count == 0 || !MayRemoveMany(range, rows.Count))
+        else if (LeavesOut(PipedItem))
         {
             return;
         }
 
-        var change = new KeyChange(rows.ConvertAll(static row => new Difference(row, null)))
+        foreach (var range in ranges)
         {
-            IsUnconditional = true,
-        };
-        Send((client, call) => client.NewWriter(maySplit: true).WriteAsync(change, call));
-        if (PassThru)
-        {
-            rows.ForEach(row => WriteObject(new KvKey(row, ValueForm.Text)));
+            Try(range.Target, () => Emit(range.IsSingle ? RemoveSingle(range) : RemoveMany(range)));
         }
     }
+
+    private KeyValue[] RemoveSingle(KeyRange range)
+    {
+        if (!ShouldProcess(range.Description, "Remove"))
+        {
+            return [];
+        }
+
+        var request = new DeleteRangeRequest { Key = range.Start, PrevKv = PassThru };
+        var response = Send((client, call) => client.DeleteRangeAsync(request, call));
+        if (response.Deleted == 0)
+        {
+            var absent = KeyAdvice.NotFound(range.Start, IsPiped(nameof(Key)));
+            absent.IsExpected = true;
+            throw absent;
+        }
+
+        return response.PrevKvs;
+    }
+
+    private KeyValue[] RemoveMany(KeyRange range)
+    {
+        RequireFolder(range);
+        var intent = new RemoveIntent(range.ToRequest())
+        {
+            Filter = range.Filter is null ? null : range.Matches,
+            ReturnsKeys = PassThru,
+        };
+        var writer = Used.Client.NewWriter(maySplit: true);
+        var removal = Send((_, call) => writer.PlanRemovalAsync(intent, call));
+        return removal.Count > 0 && MayRemoveMany(range, removal.Count)
+            ? Send((_, call) => writer.RemoveAsync(removal, call)).PrevKvs
+            : [];
+    }
+
+    private void Emit(KeyValue[] removed) =>
+        Array.ForEach(removed, row => WriteObject(new KvKey(row, ValueForm.Text)));
 
     /// <summary>ShouldProcess has medium impact, as is right for single keys. This adds the confirmation of a high impact, if the
     /// user's preferences require it.</summary>
@@ -118,18 +112,6 @@ public sealed class RemoveKvKeyCommand : KeySelectionCommandBase, ICommented
             || SessionState.PSVariable.GetValue("ConfirmPreference") is not ConfirmImpact.High;
         return isAnswered || ShouldContinue(
             Printable.Text($"Remove {target} in {Used}?"), "Remove many keys", ref _yesToAll, ref _noToAll);
-    }
-
-    private long Delete(byte[] key, byte[]? end)
-    {
-        var request = new DeleteRangeRequest { Key = key, RangeEnd = end, PrevKv = PassThru };
-        var response = Send((client, call) => client.DeleteRangeAsync(request, call));
-        foreach (var row in response.PrevKvs)
-        {
-            WriteObject(new KvKey(row, ValueForm.Text));
-        }
-
-        return response.Deleted;
     }
 
     private static KvRequestException NothingNamed() =>

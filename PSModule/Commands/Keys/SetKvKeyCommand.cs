@@ -29,6 +29,7 @@ public sealed class SetKvKeyCommand : KvConnectedCommandBase, ICommented
     /// would replace it.</summary>
     private PutRequest? _onlyPut;
     private int _valueCount;
+    private bool _hasInput;
     private ValueForm _form;
 
     /// <summary>The key. No wildcards.</summary>
@@ -94,6 +95,8 @@ public sealed class SetKvKeyCommand : KvConnectedCommandBase, ICommented
     [ValidateLength(0, ChangeCommandBase.CommentLengthMax)]
     public string? Comment { get; set; }
 
+    private protected override bool IsWrite => true;
+
     /// <summary>True if the command names one key and receives its value.</summary>
     private bool HasOneTarget => _isValuePiped && IsTyped(nameof(Key));
 
@@ -132,13 +135,13 @@ public sealed class SetKvKeyCommand : KvConnectedCommandBase, ICommented
 
         if (MyInvocation.ExpectingInput && !IsGuarded && !PassThru && Batch != 1)
         {
-            _call = new KvCall(GivenTimeout ?? Used.OperationTimeout, Stop) { Comment = Comment };
+            _call = NewCall(GivenTimeout ?? Used.OperationTimeout);
             _queue = new PutQueue(
                 Used.Client,
                 _call,
                 Batch > 0 ? Batch : PutQueue.RowsDefault,
                 Batch > 0 ? PutQueue.Patience : System.TimeSpan.Zero,
-                StopsAtError());
+                stopsAtFailure: !ToleratesErrors);
             _session = Session;
             _session.FlushWrites();
             _session.Add(_queue);
@@ -148,10 +151,17 @@ public sealed class SetKvKeyCommand : KvConnectedCommandBase, ICommented
     /// <inheritdoc/>
     protected override void ProcessRecord() => TryWrite(() =>
     {
+        _hasInput = true;
+        _call?.Command!.IsEndless |= PipedItem is KvChange { Record: null };
+        if (LeavesOut(PipedItem))
+        {
+            return;
+        }
+
         if (_isValuePiped && PipedItem is KvRow { IsClaim: true } claim)
         {
-            WriteVerbose($"Skipped the claim '{claim.KeyText}'.");
-            return;
+            throw KvValueException.InvalidArgument(
+                $"The key '{claim.KeyText}' is a claim on a lock or election, which only its client may write.");
         }
 
         RefuseNamesake();
@@ -186,6 +196,13 @@ public sealed class SetKvKeyCommand : KvConnectedCommandBase, ICommented
     /// <inheritdoc/>
     protected override void EndProcessing()
     {
+        if (HasOneTarget && !_hasInput)
+        {
+            var message = $"No value was piped to the key '{Key}', so nothing was written. Get-Content returns "
+                + "nothing for an empty file. To store empty text, write -Value \"$(Get-Content FILE -Raw)\".";
+            Report(KvValueException.InvalidArgument(message), Key);
+        }
+
         if (_onlyPut is not null)
         {
             TryWrite(() => Write(_onlyPut));
@@ -298,14 +315,6 @@ public sealed class SetKvKeyCommand : KvConnectedCommandBase, ICommented
         }
     }
 
-    private bool StopsAtError()
-    {
-        var preference = MyInvocation.BoundParameters.TryGetValue("ErrorAction", out var given)
-            ? given
-            : SessionState.PSVariable.GetValue("ErrorActionPreference");
-        return LanguagePrimitives.TryConvertTo<ActionPreference>(preference, out var action) && action == ActionPreference.Stop;
-    }
-
     private void Write(PutRequest put)
     {
         if (!ShouldProcess($"key '{Key}'", "Set"))
@@ -383,7 +392,7 @@ public sealed class SetKvKeyCommand : KvConnectedCommandBase, ICommented
         }
 
         var current = WithOrigin(Row(response, 0, ValueForm.Text));
-        throw new KvConflictException(ConflictText(current), current);
+        throw new KvConflictException(ConflictText(current), current) { IsExpected = true };
     }
 
     private Compare Guard(byte[] key) => IfAbsent

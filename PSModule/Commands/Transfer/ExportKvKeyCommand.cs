@@ -57,11 +57,11 @@ public sealed class ExportKvKeyCommand : KvConnectedCommandBase
     [Parameter]
     public SwitchParameter NoFormulaEscape { get; set; }
 
-    /// <summary>Also exports keys that expire. A file has no leases, so their imported copies are
-    /// permanent.</summary>
+    /// <summary>Exports keys that expire, which is the default. A file has no leases, so their imported
+    /// copies are permanent. -IncludeLeased:$false leaves them out.</summary>
     [Parameter]
     [UnsetTransformation(false)]
-    public SwitchParameter IncludeLeased { get; set; }
+    public SwitchParameter IncludeLeased { get; set; } = true;
 
     /// <summary>Exports the keys at this revision.</summary>
     [Parameter]
@@ -87,6 +87,8 @@ public sealed class ExportKvKeyCommand : KvConnectedCommandBase
     [ConnectionName]
     public override KvConnection? Connection { get; set; }
 
+    private protected override bool IsWrite => true;
+
     private protected override bool AwaitsConnection => MyInvocation.ExpectingInput;
 
     /// <inheritdoc/>
@@ -94,7 +96,8 @@ public sealed class ExportKvKeyCommand : KvConnectedCommandBase
     {
         Use();
         var path = FullPath(Path);
-        var range = ParameterSetName == "Prefix" ? KeyRange.UserPrefix(Prefix) : KeyRange.Pattern(Key);
+        var range = EndOnFailure(
+            path, () => ParameterSetName == "Prefix" ? KeyRange.UserPrefix(Prefix) : KeyRange.Pattern(Key));
         if (!ShouldProcess(path, $"Export {range.Description} of {Used}"))
         {
             return;
@@ -193,17 +196,10 @@ public sealed class ExportKvKeyCommand : KvConnectedCommandBase
             new RangeRequest { Key = range.Start, RangeEnd = range.End, Revision = Revision, CountOnly = true }, call)).Count;
         using var progress = new ProgressBar(this, $"Exporting to {path}", total);
         long exported = 0;
-        long expiring = 0;
         while (Send((_, call) => pager.NextAsync(call)) is { } page)
         {
-            foreach (var row in page.Where(row => range.Matches(row.Key) && !LockQueue.IsClaim(row)))
+            foreach (var row in page.Where(IsSelected))
             {
-                if (row.Lease != 0 && !IncludeLeased)
-                {
-                    expiring++;
-                    continue;
-                }
-
                 exported++;
                 yield return row;
             }
@@ -211,16 +207,14 @@ public sealed class ExportKvKeyCommand : KvConnectedCommandBase
             progress.Add(page.Length);
         }
 
-        if (expiring > 0)
-        {
-            WriteWarning(FormattableString.Invariant(
-                $"{path}: keys skipped because they expire: {expiring}. To export them, add -IncludeLeased."));
-        }
-
         if (exported == 0)
         {
             throw NothingToExport(range, path);
         }
+
+        bool IsSelected(KeyValue row) => range.Matches(row.Key)
+            && (IncludeLeased || row.Lease == 0)
+            && (range.IsSingle || !OwnKeys.Contains(row));
     }
 
     /// <summary>An empty file would hide a mistyped prefix, and could replace the last backup of the

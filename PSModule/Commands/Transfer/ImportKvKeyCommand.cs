@@ -78,7 +78,7 @@ public sealed class ImportKvKeyCommand : KeyFileCommandBase
         var writes = ShouldProcess(Used.ToString(), $"Import {total} keys of {export.FullName}");
         foreach (var part in parts.Where(_ => !writes || limit is not null))
         {
-            Check(Run(writer, call => PlanAsync(part, null, call)));
+            Check(PlanChange(IntentOf(part, null)));
         }
 
         if (writes)
@@ -95,43 +95,21 @@ public sealed class ImportKvKeyCommand : KeyFileCommandBase
 
     private void ImportLayers(KeyLayers layers)
     {
-        var (writer, rows) = (NewWriter(), layers.Rows().Select(static one => one.Row).ToList());
+        var (writer, rows) = (NewWriter(), layers.Rows());
         if (!ShouldProcess(Used.ToString(), $"Import {rows.Count} keys of {string.Join(", ", Files)}"))
         {
-            Check(Run(writer, call => PlanAsync(rows, layers, call)));
+            Check(PlanChange(IntentOf(rows, layers)));
             return;
         }
 
-        var byFile = Write(writer, rows, layers).Where(static one => one.After is not null)
-            .ToLookup(one => layers.Values[KvText.Decode(one.Key)].Path);
+        var byFile = Write(writer, rows, layers).ToLookup(one => layers.Values[KvText.Decode(one.Key)].Path);
         layers.Files.ForEach(
             file => WriteObject(new KvExport(file.FullName, byFile[file.FullName].Count(), file.Revision)));
     }
 
     private List<Difference> Write(ChangeWriter writer, List<KeyValue> rows, KeyLayers? layers) =>
-        Run(writer, call => writer.WriteAsync(() => PlanAsync(rows, layers, call), call));
+        Run(writer, call => writer.WriteAsync(IntentOf(rows, layers), call));
 
-    /// <summary>Replaces each stored list as a whole, or with -IfAbsent keeps it as a whole. Existing keys
-    /// keep their leases.</summary>
-    private async Task<KeyChange> PlanAsync(List<KeyValue> rows, KeyLayers? layers, KvCall call)
-    {
-        var ranges = rows.Select(static row => new RangeRequest { Key = row.Key })
-            .Concat(layers?.ReplacedRanges() ?? [])
-            .Select(static range => range with { KeysOnly = true });
-        var stored = await new KeyReader(Used.Client.Core, call).ReadAsync(ranges).ConfigureAwait(false);
-        var pairs = Difference.Pairs(stored, rows).ToList();
-        if (IfAbsent)
-        {
-            HashSet<string> lists = [.. pairs.Where(IsReplaced).Select(ListOf).OfType<string>()];
-            return new(pairs.FindAll(one => one.Before is null && !lists.Contains(ListOf(one)!)));
-        }
-
-        pairs.ForEach(static one => one.After?.Lease = one.Before?.Lease ?? 0);
-        return new(pairs.FindAll(one => one.After is not null || IsReplaced(one)));
-
-        string? ListOf(Difference one) => layers?.ListOf(KvText.Decode(one.Key));
-
-        bool IsReplaced(Difference one) =>
-            one.Before is { Lease: 0 } && layers?.Replaces(KvText.Decode(one.Key)) == true;
-    }
+    private ImportIntent IntentOf(List<KeyValue> rows, KeyLayers? layers) =>
+        new(rows) { KeepsExisting = IfAbsent, Shape = layers };
 }

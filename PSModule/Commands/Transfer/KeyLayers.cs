@@ -15,7 +15,7 @@ internal sealed record KeyLayer(KeyFile File, List<FileEntry> Entries)
     public string Path => File.FullName;
 }
 
-internal sealed class KeyLayers(string separator)
+internal sealed class KeyLayers(string separator) : IFileShape
 {
     private readonly HashSet<string> _skipped = [];
 
@@ -49,16 +49,16 @@ internal sealed class KeyLayers(string separator)
         }
     }
 
-    /// <summary>The resulting keys in the store's order, with their files.</summary>
-    public IEnumerable<(KeyValue Row, string Path)> Rows() => Values
-        .Select(static value => (Row: FileEntry.Row(value.Key, value.Value.Value), value.Value.Path))
-        .OrderBy(static value => value.Row.Key, KeyBytes.Order);
+    /// <summary>The resulting keys in the store's order.</summary>
+    public List<KeyValue> Rows() =>
+    [
+        .. Values.Select(static value => FileEntry.Row(value.Key, value.Value.Value))
+            .OrderBy(static row => row.Key, KeyBytes.Order),
+    ];
 
-    /// <summary>The outermost list of which a key is an item, or a part of an item; otherwise null.</summary>
     public string? ListOf(string key) =>
         Parents(key).FirstOrDefault(name => _lists.ContainsKey(name) && IsItem(key, name));
 
-    /// <summary>The ranges for the items of the outermost lists and for the nulls.</summary>
     public IEnumerable<RangeRequest> ReplacedRanges()
     {
         foreach (var list in _lists.Where(list => ListOf(list.Key) is null))
@@ -73,11 +73,8 @@ internal sealed class KeyLayers(string separator)
         }
     }
 
-    /// <summary>Whether a stored key must go unless it has a value in the files, even without
-    /// -Delete.</summary>
     public bool Replaces(string key) => _nulls.Contains(key) || ListOf(key) is not null;
 
-    /// <summary>Whether a key belongs to a file or subfolder that was not read.</summary>
     public bool IsSkipped(string key) => _skipped.Count > 0 && Names(key).Any(_skipped.Contains);
 
     /// <summary>Applies a file. Returns an earlier key that it changes or removes, and its file.</summary>

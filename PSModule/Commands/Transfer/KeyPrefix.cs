@@ -10,6 +10,9 @@ internal sealed class KeyPrefix(string prefix, string separator)
 {
     private readonly bool _isFolder = KeyRange.IsFolderName(prefix);
 
+    /// <summary>The prefix with the separator that it implies.</summary>
+    public string Folder => _isFolder ? prefix + separator : prefix;
+
     /// <summary>Returns the key for a name in a file.</summary>
     public string KeyOf(string name)
     {

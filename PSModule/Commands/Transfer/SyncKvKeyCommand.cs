@@ -1,10 +1,8 @@
 using System;
-using System.Collections;
 using System.Collections.Generic;
 using System.Linq;
 using System.Management.Automation;
 using Kv.PowerShell.Client;
-using Kv.PowerShell.Client.Json;
 using Kv.PowerShell.Errors;
 using Kv.PowerShell.Model;
 
@@ -19,7 +17,7 @@ public sealed class SyncKvKeyCommand : KeyFileCommandBase
     private const string ByRow = "InputObject";
     private const string ByPlan = "Plan";
 
-    private PipedKeys? _piped;
+    private readonly PipedKeys _piped = new();
 
     /// <summary>Keys from Get-KvKey, usually of another cluster. They must begin with -Prefix.</summary>
     [Parameter(Mandatory = true, ParameterSetName = ByRow, ValueFromPipeline = true)]
@@ -30,6 +28,13 @@ public sealed class SyncKvKeyCommand : KeyFileCommandBase
     [Parameter(Mandatory = true, ParameterSetName = ByPlan, ValueFromPipelineByPropertyName = true)]
     [ValidateNotNullOrEmpty]
     public string? Plan { get; set; }
+
+    /// <summary>Applies the plan only if it has this digest, which its review has shown.</summary>
+    [Parameter(ParameterSetName = ByPlan)]
+    [AllowEmptyString]
+    [AllowNull]
+    [ValueTextTransformation]
+    public string? Digest { get; set; }
 
     /// <summary>Saves the differences in this file and returns them, instead of writing them.</summary>
     [Parameter(ParameterSetName = ByPath)]
@@ -53,7 +58,8 @@ public sealed class SyncKvKeyCommand : KeyFileCommandBase
     [UnsetTransformation(false)]
     public SwitchParameter Delete { get; set; }
 
-    /// <summary>Also changes and removes keys with a lease, such as locks. A changed key loses its lease.</summary>
+    /// <summary>With -Delete, also removes expiring keys. Accepts piped keys that expire, and writes them
+    /// as permanent keys.</summary>
     [Parameter(ParameterSetName = ByPath)]
     [Parameter(ParameterSetName = ByLiteralPath)]
     [Parameter(ParameterSetName = ByRow)]
@@ -71,7 +77,6 @@ public sealed class SyncKvKeyCommand : KeyFileCommandBase
     protected override void BeginProcessing()
     {
         base.BeginProcessing();
-        _piped = new((IList)GetVariableValue("global:Error"));
         if (OutPlan is not null && !IsTyped(nameof(Prefix)))
         {
             const string Message =
@@ -100,11 +105,18 @@ public sealed class SyncKvKeyCommand : KeyFileCommandBase
     {
         if (ParameterSetName == ByRow)
         {
-            OrEnd(null, () => Array.ForEach(InputObject, key => _piped!.Add(key, IncludeLeased)));
+            var keys = InputObject.Where(key => !LeavesOut(key)).ToList();
+            OrEnd(null, () => keys.ForEach(key => _piped.Add(key, IncludeLeased)));
         }
         else if (ParameterSetName == ByPlan)
         {
             OrEnd(Plan, () => ApplyPlan(FullPath(Plan!)));
+        }
+        else if (Delete && (IsPiped(nameof(Path)) || IsPiped(nameof(LiteralPath))))
+        {
+            const string Message = "With -Delete, name the files in -Path. A pipeline would not show that a "
+                + "file is missing, and its keys would be removed.";
+            End(KvValueException.Conflict(Message), PipedItem);
         }
         else
         {
@@ -130,9 +142,6 @@ public sealed class SyncKvKeyCommand : KeyFileCommandBase
         }
     }
 
-    private static KvFileDifference Describe(Difference one, string? source) =>
-        new(one.Before, one.After, source);
-
     private void OrEnd(string? target, Action act)
     {
         try
@@ -150,25 +159,17 @@ public sealed class SyncKvKeyCommand : KeyFileCommandBase
         var prefix = new KeyPrefix(Prefix, Separator);
         var layers =
             ReadLayers((file, key) => file.IsExact ? RequirePrefix(file.FullName, key) : prefix.KeyOf(key));
-        Sync(
-            string.Join(", ", Files), [.. layers.Rows().Select(static one => one.Row)], layers,
-            layers.IsSkipped);
+        Sync(string.Join(", ", Files), layers.Rows(), layers);
     }
 
     private void SyncPiped()
     {
-        const string Target = "the piped keys";
-        var wanted = _piped!.Complete();
+        var wanted = _piped.Rows;
         wanted.ForEach(row => RequirePrefix("The pipeline", KvText.Decode(row.Key)));
-        foreach (var key in _piped.Skipped)
-        {
-            WriteVerbose($"Skipped the piped key '{Printable.Line(key)}' because it has a lease.");
-        }
-
-        Sync(Target, wanted, new(Separator), _piped.Skipped.Contains);
+        Sync("the piped keys", wanted, new(Separator));
     }
 
-    private void Sync(string target, List<KeyValue> wanted, KeyLayers layers, Func<string, bool> isSkipped)
+    private void Sync(string target, List<KeyValue> wanted, KeyLayers layers)
     {
         if (Delete && wanted.Count == 0)
         {
@@ -179,58 +180,35 @@ public sealed class SyncKvKeyCommand : KeyFileCommandBase
             };
         }
 
-        var scope = KvText.Encode(ScopeOf(wanted));
-        var stored = Send((client, call) =>
+        var folder = KvText.Encode(Delete ? Prefix : new KeyPrefix(Prefix, Separator).Folder);
+        var intent = new SyncIntent(wanted)
         {
-            // Otherwise only the wanted keys and the stored items of their lists matter.
-            var reader = new KeyReader(client.Core, call);
-            return Delete || OutPlan is not null
-                ? reader.ReadAsync(KeyBytes.PrefixRange(scope))
-                : reader.ReadAsync(
-                    wanted.Select(static row => new RangeRequest { Key = row.Key })
-                        .Concat(layers.ReplacedRanges()));
-        });
-        var differences = Difference.Pairs(stored, wanted).Where(IsDifferent).ToList();
-        var skipped = IncludeLeased ? 0 : SpareLeased(differences);
-        var review = new Review(new(differences), target, wanted.Count - skipped, PassThru)
-        {
-            Describe = one => Describe(one, SourceOf(one)),
+            Folder = Delete || OutPlan is not null ? folder : null,
+            Deletes = Delete,
+            IncludesLeased = Delete && IncludeLeased,
+            Shape = layers,
         };
-        if (OutPlan is null)
+        var change = PlanChange(intent);
+        var plan = OutPlan is null ? null : SavedPlan.Of(Used.Client.Cluster.Id, intent, change);
+        var digest = plan?.Digest();
+        var review = new Review(change, target, wanted.Count, PassThru)
+        {
+            Describe = one => new KvFileDifference(one, SourceOf(one), digest),
+        };
+        if (plan is null)
         {
             Apply(review);
         }
         else
         {
-            SavePlan(
-                FullPath(OutPlan), review, SyncPlan.Of(Used.Client.Cluster.Id, scope, stored, review.Change));
+            SavePlan(FullPath(OutPlan!), review, plan, digest!);
         }
 
         string? SourceOf(Difference one) =>
             layers.Values.TryGetValue(KvText.Decode(one.Key), out var value) ? value.Path : null;
-
-        bool IsDifferent(Difference one)
-        {
-            if (one.After is not null)
-            {
-                return one.ChangesValue;
-            }
-
-            var key = KvText.Decode(one.Key);
-            return (Delete || layers.Replaces(key)) && !isSkipped(key);
-        }
     }
 
-    /// <summary>The prefix app means the folder app/, unless a wanted key is outside that.</summary>
-    private string ScopeOf(List<KeyValue> wanted)
-    {
-        var folder = KeyRange.IsFolderName(Prefix) ? Prefix + Separator : Prefix;
-        var isInside =
-            wanted.TrueForAll(row => KvText.Decode(row.Key).StartsWith(folder, StringComparison.Ordinal));
-        return isInside && !Delete ? folder : Prefix;
-    }
-
-    private void SavePlan(string path, Review review, SyncPlan plan)
+    private void SavePlan(string path, Review review, SavedPlan plan, string digest)
     {
         if (Files.Contains(path))
         {
@@ -238,55 +216,39 @@ public sealed class SyncKvKeyCommand : KeyFileCommandBase
         }
 
         plan.Comment = Comment;
-        Emit(review, review.Change.Differences);
         Check(review.Change, isForOtherUser: true);
-        if (ShouldProcess(path, "Save the plan"))
+        var saves = ShouldProcess(path, "Save the plan");
+        if (saves)
         {
-            WriteFile(path, mayReplace: true, part =>
-            {
-                File.WriteAllBytes(part, GatewayJson.Write(plan));
-                return true;
-            });
-            Say($"Saved the plan for {Used}: {review.Summary}.");
+            WriteFile(path, mayReplace: true, part => PlanFile.Write(part, plan));
+        }
+
+        // The next command may end the pipeline at the first difference, so the file comes first.
+        Emit(review, review.Change.Differences);
+        if (saves)
+        {
+            Say($"Saved the plan {digest} for {Used}: {review.Summary}.");
         }
     }
 
     private void ApplyPlan(string path)
     {
-        var (plan, writer, client) = (SyncPlan.Read(path), NewWriter(), Used.Client.Core);
-        Comment = IsTyped(nameof(Comment)) ? Comment : plan.Comment;
-        var change = Run(writer, call => plan.VerifyAsync(client, call));
-        var review = new Review(change, $"the plan {path}", plan.Puts.Length + plan.Deletes.Length, PassThru)
+        var plan = PlanFile.Read(path);
+        var digest = plan.Digest();
+        if (IsTyped(nameof(Digest)) && !digest.Equals(Digest?.Trim(), StringComparison.OrdinalIgnoreCase))
         {
-            Describe = static one => Describe(one, null),
-        };
-
-        // A claim may come or go between the check and the write, so a conflict repeats the check.
-        var isFirst = true;
-        Apply(review, () => Run(writer, call => writer.WriteAsync(
-            () =>
-            {
-                var planning = isFirst ? Task.FromResult(change) : plan.VerifyAsync(client, call);
-                isFirst = false;
-                return planning;
-            },
-            call)));
-    }
-
-    /// <summary>Drops the differences of keys with a lease, which belong to running programs. Returns how many of these keys are in
-    /// the files.</summary>
-    private int SpareLeased(List<Difference> differences)
-    {
-        var leased = differences.FindAll(static one => one.HadLease);
-        foreach (var (before, after) in leased)
-        {
-            // Locks next to the settings are normal, but a value that is not deployed needs attention.
-            Action<string> write = after is null ? WriteVerbose : WriteWarning;
-            write($"Skipped the key '{Printable.Line(KvText.Decode(before!.Key))}' because it has a lease. To include it, add -IncludeLeased.");
+            var message = $"The plan {path} has the digest {digest}, not '{Digest}', so it is not the reviewed "
+                + "plan. Nothing was written. To review it, add -WhatIf, and omit -Digest.";
+            throw new KvConflictException(message, null);
         }
 
-        differences.RemoveAll(static one => one.HadLease);
-        return leased.Count(static d => d.After is not null);
+        Comment = IsTyped(nameof(Comment)) ? Comment : plan.Comment;
+        Apply(new(PlanChange(new PlanIntent(plan)), $"the plan {digest} in {path}", 0, PassThru)
+        {
+            Describe = one => new KvFileDifference(one, null, digest),
+            WhenDone = $"Applied the plan {digest} to {Used}",
+            WhenEmpty = $"There is nothing to do: the keys already match the plan {digest}.",
+        });
     }
 
     /// <summary>Piped keys and the format Exact have full names, so -Prefix only limits which keys may

@@ -1,0 +1,138 @@
+using Kv.Client.Core.Messages;
+
+namespace Kv.Client.Core;
+
+/// <summary>Turns the intent of a command into its change, for all clients. A plan covers everything that
+/// was asked for, or fails. It removes keys only if the intent says so, leaves out Kv's own keys, and lists
+/// the keys that it has compared, which must not change before the write.</summary>
+/// <param name="revision">The revision to read; 0 for the newest. A planner makes one plan.</param>
+internal sealed partial class ChangePlanner(ClusterClient client, Call call, long revision = 0)
+{
+    private readonly KeyReader _reader = new(client, call, revision);
+
+    public Task<KeyChange> PlanAsync(Intent intent) => intent switch
+    {
+        SyncIntent sync => SyncAsync(sync),
+        ImportIntent import => ImportAsync(import),
+        RestoreIntent restore => RestoreAsync(restore),
+        TransferIntent transfer => TransferAsync(transfer),
+        RemoveIntent remove => RemoveByNameAsync(remove),
+        UndoIntent undo => UndoAsync(undo),
+        PlanIntent saved => saved.Plan.VerifyAsync(client, _reader, call),
+        _ => throw new ArgumentOutOfRangeException(nameof(intent)),
+    };
+
+    private static string NameOf(KeyValue row) => KvText.Decode(row.Key);
+
+    private static RangeRequest Named(KeyValue row) => new() { Key = row.Key };
+
+    private static List<KeyValue> WithoutOwnKeys(IEnumerable<KeyValue> rows) =>
+        [.. rows.Where(row => !OwnKeys.Contains(row))];
+
+    private async Task<KeyChange> SyncAsync(SyncIntent sync)
+    {
+        var (wanted, shape) = (WithoutOwnKeys(sync.Rows), sync.Shape);
+        HashSet<string> names = [.. wanted.Select(NameOf)];
+        RangeRequest[] folders = sync.Folder is null ? [] : [KeyBytes.PrefixRange(sync.Folder)];
+        var named = wanted.Select(Named).Concat(shape?.ReplacedRanges() ?? [])
+            .Where(range => sync.Folder is null || !KeyBytes.Begins(range.Key, sync.Folder));
+        var compared = await ComparedKeys.ReadAsync(_reader, folders, [.. named], IsCompared)
+            .ConfigureAwait(false);
+
+        var pairs = Difference.Pairs(compared.Rows, wanted).ToList();
+        RequireNoClaims(pairs);
+        pairs.RemoveAll(one => one.After is null && !compared.Includes(one.Before!));
+        if (!sync.Deletes)
+        {
+            RequireNoLeftovers(pairs, shape);
+        }
+
+        return new(pairs.FindAll(IsDifferent))
+        {
+            Compared = compared,
+            OwnKeysLeftOut = sync.Rows.Count - wanted.Count,
+        };
+
+        bool IsCompared(KeyValue row)
+        {
+            var name = NameOf(row);
+            if (names.Contains(name))
+            {
+                return true;
+            }
+
+            var isSelected = sync.Folder is not null || shape?.Replaces(name) == true;
+            return isSelected && (row.Lease == 0 || sync.IncludesLeased) && !OwnKeys.Contains(row);
+        }
+
+        // An expiring key differs even with the same value, because the synced key is permanent.
+        bool IsDifferent(Difference one) => one.After is null
+            ? sync.Deletes && shape?.IsSkipped(NameOf(one.Before!)) != true
+            : one.ChangesValue || one.HadLease;
+    }
+
+    private async Task<KeyChange> ImportAsync(ImportIntent import)
+    {
+        var (wanted, shape) = (WithoutOwnKeys(import.Rows), import.Shape);
+        HashSet<string> names = [.. wanted.Select(NameOf)];
+        var named = wanted.Select(Named).Concat(shape?.ReplacedRanges() ?? [])
+            .Select(range => range with { KeysOnly = true });
+        var compared = await ComparedKeys
+            .ReadAsync(_reader, [], [.. named], row => names.Contains(NameOf(row)) || IsReplaced(row))
+            .ConfigureAwait(false);
+
+        var pairs = Difference.Pairs(compared.Rows.Where(compared.Includes), wanted).ToList();
+        var leftOut = import.Rows.Count - wanted.Count;
+        if (import.KeepsExisting)
+        {
+            HashSet<string?> lists =
+                [.. compared.Rows.Where(IsReplaced).Select(ListOf).Where(list => list is not null)];
+            var absent = pairs.FindAll(one => one.Before is null && !lists.Contains(ListOf(one.After!)));
+            return new(absent) { OwnKeysLeftOut = leftOut };
+        }
+
+        RequireNoClaims(pairs);
+        RequireNoLeftovers(pairs, shape);
+        return new(pairs) { Compared = compared, OwnKeysLeftOut = leftOut };
+
+        bool IsReplaced(KeyValue row) => row.Lease == 0 && shape?.Replaces(NameOf(row)) == true;
+
+        string? ListOf(KeyValue row) => shape?.ListOf(NameOf(row));
+    }
+
+    /// <summary>Refuses to keep a key that contradicts the files, since only a removal could resolve
+    /// that.</summary>
+    private void RequireNoLeftovers(List<Difference> pairs, IFileShape? shape)
+    {
+        var others = pairs.Where(one => one.After is null).Select(one => one.Before!);
+        if (shape is null || others.FirstOrDefault(IsReplaced) is not { } leftover)
+        {
+            return;
+        }
+
+        var key = NameOf(leftover);
+        var message = shape.ListOf(key) is { } list
+            ? $"The stored key '{key}' is not in the file's list '{list}', so the two lists would be mixed."
+            : $"The file sets '{key}' to null, but that key has a stored value.";
+        throw client.Fail(
+            new(FailureKind.NeedsRemoval, RpcCode.FailedPrecondition, message) { Request = leftover });
+
+        bool IsReplaced(KeyValue row) => shape.Replaces(NameOf(row)) && !shape.IsSkipped(NameOf(row));
+    }
+
+    private void RequireNoClaims(IEnumerable<Difference> differences)
+    {
+        foreach (var (before, after) in differences)
+        {
+            if (before is not null && after is not null && LockQueue.IsClaim(before))
+            {
+                throw ClaimError(before);
+            }
+        }
+    }
+
+    private Exception ClaimError(KeyValue claim) => client.Fail(
+        FailureKind.Invalid,
+        RpcCode.InvalidArgument,
+        $"The key '{NameOf(claim)}' is a claim on a lock or election, which only its client may write.");
+}

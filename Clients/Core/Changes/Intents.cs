@@ -1,0 +1,103 @@
+// What a command asks the planner for. The rows of an intent are sorted by key.
+
+using Kv.Client.Core.Messages;
+
+namespace Kv.Client.Core;
+
+internal abstract record Intent;
+
+/// <summary>Writes those rows that differ from the stored keys.</summary>
+internal sealed record SyncIntent(IReadOnlyList<KeyValue> Rows) : Intent
+{
+    /// <summary>The prefix below which all keys are compared; null to compare only the rows.</summary>
+    public byte[]? Folder { get; init; }
+
+    /// <summary>Whether to remove the other keys of the folder.</summary>
+    public bool Deletes { get; init; }
+
+    /// <summary>Whether those other keys include the expiring ones.</summary>
+    public bool IncludesLeased { get; init; }
+
+    public IFileShape? Shape { get; init; }
+}
+
+/// <summary>Writes all rows, even those that equal the stored keys.</summary>
+internal sealed record ImportIntent(IReadOnlyList<KeyValue> Rows) : Intent
+{
+    /// <summary>Whether existing keys and lists stay as they are.</summary>
+    public bool KeepsExisting { get; init; }
+
+    public IFileShape? Shape { get; init; }
+}
+
+/// <summary>Brings a key or a range back to its state at a revision.</summary>
+internal sealed record RestoreIntent(RangeRequest Range, long Revision) : Intent
+{
+    /// <summary>The earlier state, if the caller has read it, for example from a backup.</summary>
+    public IReadOnlyList<KeyValue>? Rows { get; init; }
+
+    /// <summary>Whether the earlier state may lack keys, so that no key must be removed.</summary>
+    public bool IsIncomplete { get; init; }
+}
+
+/// <summary>Copies or moves keys, with their values and leases.</summary>
+internal sealed record TransferIntent(IReadOnlyList<Renaming> Renamings, bool IsMove) : Intent
+{
+    public bool MayReplace { get; init; }
+
+    /// <summary>Whether the change may take several revisions, and so may be repeated halfway.</summary>
+    public bool MaySplit { get; init; }
+
+    /// <summary>The past revision to copy from; 0 for the present.</summary>
+    public long SourceRevision { get; init; }
+}
+
+/// <summary>A key and its new name, or a prefix and the prefix that replaces it.</summary>
+internal readonly record struct Renaming(byte[] From, byte[] To, bool IsPrefix = false)
+{
+    /// <summary>Selects some of the keys with the prefix; null for all.</summary>
+    public Func<byte[], bool>? Filter { get; init; }
+}
+
+/// <summary>Removes the keys of a range.</summary>
+internal sealed record RemoveIntent(RangeRequest Range) : Intent
+{
+    /// <summary>Selects some of the keys in the range; null for all.</summary>
+    public Func<byte[], bool>? Filter { get; init; }
+
+    /// <summary>A key before the range that is also removed, such as the name of a folder.</summary>
+    public byte[]? NamedKey { get; init; }
+
+    /// <summary>Whether the result has the removed keys with their values.</summary>
+    public bool ReturnsKeys { get; init; }
+
+    /// <summary>Whether the user has seen the keys, so that the removal fails if they have changed.</summary>
+    public bool IsReviewed { get; init; }
+}
+
+/// <summary>Reverts the command that has made a revision.</summary>
+/// <param name="Listed">The key or range whose changes the user has seen.</param>
+internal sealed record UndoIntent(long Revision, RangeRequest Listed) : Intent
+{
+    /// <summary>Whether to revert a change that the user may not expect, such as an undo.</summary>
+    public bool IsForced { get; init; }
+}
+
+/// <summary>Makes exactly the change of a plan.</summary>
+internal sealed record PlanIntent(SavedPlan Plan) : Intent;
+
+/// <summary>What settings files state about keys besides their values.</summary>
+internal interface IFileShape
+{
+    /// <summary>The ranges for the items of the outermost lists and for the nulls.</summary>
+    IEnumerable<RangeRequest> ReplacedRanges();
+
+    /// <summary>Whether a key is set to null, or belongs to a list of the files.</summary>
+    bool Replaces(string key);
+
+    /// <summary>The outermost list of which a key is an item, or a part of an item; otherwise null.</summary>
+    string? ListOf(string key);
+
+    /// <summary>Whether a key belongs to a file or subfolder that was not read.</summary>
+    bool IsSkipped(string key);
+}
