@@ -273,10 +273,12 @@ Describe 'The keys of locks and tasks' {
 
     BeforeEach {
         Reset-Keys deploy/plain
-        Set-KvKey app/deploy/expiring 1 -TimeToLive 1h
+        $null = Lock-KvResource app/deploy -Owner job -TimeToLive 1h
+        $held = Get-KvKey app/deploy/ -Prefix | Where-Object LeaseId
         # The name of this claim does not contain its lease, so only its value identifies it.
-        1, 2 | ForEach-Object { $null = Lock-KvResource app/deploy -Owner job -TimeToLive "${_}h" }
-        $claim = (Get-KvKey app/deploy/ -Prefix).Key -notmatch 'plain|expiring'
+        Set-KvKey app/deploy/moved $held.Value -TimeToLive 1h
+        $claims = $held.Key, 'app/deploy/moved'
+        Set-KvKey app/deploy/expiring 1 -TimeToLive 1h
         Set-KvKey kv-tasks/nightly/record 1
     }
 
@@ -288,13 +290,13 @@ Describe 'The keys of locks and tasks' {
         { Get-ChildItem kv:/deploy -Name | ForEach-Object { Remove-Item kv:/deploy/$_ } }
     ) {
         & $_
-        (Get-KvKey).Key | Should -BeExactly ($claim + 'kv-tasks/nightly/record')
+        (Get-KvKey app/*, kv-tasks/*).Key | Should -BeExactly ($claims + 'kv-tasks/nightly/record')
     }
 
     It 'are reached by their exact paths' {
-        Remove-Item "all:/$claim"
+        $claims | ForEach-Object { Remove-Item all:/$_ }
         Remove-Item all:/kv-tasks/nightly/record -Exclude other
-        (Get-KvKey).Key | Should -BeExactly app/deploy/expiring, app/deploy/plain
+        (Get-KvKey app/*, kv-tasks/*).Key | Should -BeExactly app/deploy/expiring, app/deploy/plain
     }
 }
 
