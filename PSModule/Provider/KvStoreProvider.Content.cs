@@ -5,6 +5,7 @@ using System.Management.Automation;
 using System.Management.Automation.Provider;
 using Kv.PowerShell.Client;
 using Kv.PowerShell.Client.Json;
+using Kv.PowerShell.Errors;
 using Kv.PowerShell.Model;
 
 namespace Kv.PowerShell.Provider;
@@ -41,7 +42,7 @@ public sealed partial class KvStoreProvider
         return Filters.Selects(item.Name) && ShouldProcess(item, "Set content")
             ? new KvContentWriter(
                 DynamicParameters as ContentWriterParameters,
-                value => Change(path, _ => Put(item, value(), false)),
+                value => Store(path, value),
                 (value, isLine) => Change(path, _ => Append(item, value(), isLine)))
             : null;
     }
@@ -64,6 +65,21 @@ public sealed partial class KvStoreProvider
 
     /// <inheritdoc/>
     public object? ClearContentDynamicParameters(string path) => null;
+
+    private void Store(string path, Func<byte[]> value) => Change(path, item =>
+    {
+        try
+        {
+            Put(item, value(), false);
+        }
+        catch (KvException failure) when (DynamicParameters is null)
+        {
+            // The caller is the variable ${kv:/path}, which ignores reported errors, or a Set-Content with a
+            // piped path, which ignores exceptions.
+            FailWrite(failure.ToErrorRecord(item.Text));
+            EndScript(failure.ToErrorRecord(item.Text));
+        }
+    });
 
     /// <summary>Appends to the current value atomically, so that parallel appends are not lost.</summary>
     private void Append(ItemPath item, byte[] added, bool isLine)

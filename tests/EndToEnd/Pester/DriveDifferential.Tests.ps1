@@ -131,6 +131,8 @@ BeforeAll {
         if ($sources.Count -gt 1 -and -not $isInto) { return $true }
         foreach ($source in $sources) {
             $target = if ($isInto) { Join-Name $destination.TrimEnd('/') $source.Split('/')[-1] } else { $destination }
+            # Without -Recurse, the file system copies a folder without its contents, and a drive fails.
+            if ($Command.Name -eq 'Copy-Item' -and -not $Command.More.Recurse -and -not (Test-Key $source)) { return $true }
             # A key and a folder can have the same name.
             if ((Test-Key $source) -ne ($target.Split('/')[-1] -in $keyNames)) { return $true }
             # The file system copies a folder into itself without end, and a drive refuses to move an item onto itself.
@@ -151,7 +153,8 @@ BeforeAll {
         $start = if ($Command.IsRelative) { $up } else { "$Root/" }
         $path, $name, $more = "$start$($Command.Path)", $Command.Name, $Command.More.Clone()
         if ($null -ne $Command.Destination) { $more.Destination = $start + $Command.Destination.TrimStart('/') }
-        $ErrorActionPreference = 'Continue'
+        # Without -ErrorAction, a drive stops at the first item that fails.
+        $more.ErrorAction = $ErrorActionPreference = 'Continue'
         $output = try {
             switch ($Command.Form) {
                 Path { & $name -Path $path @more 2>&1 }

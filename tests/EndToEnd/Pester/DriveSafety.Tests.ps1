@@ -142,11 +142,10 @@ Describe 'Copying and moving' {
         { Move-Item kv:/a/x, kv:/b/x kv:/new/ -Force }
         { Get-Item kv:/*/x | Move-Item -Destination kv:/new -Force }
         { Get-KvKey | ForEach-Object { if ($_.Key -like '*/a/*') { $_ } else { $_ } } | Move-Item -Destination kv:/new -Force }
-        { Get-Item kv:/*/x | Copy-Item -Destination kv:/new -Force; Remove-Item kv:/a/x }
+        { try { Get-Item kv:/*/x | Copy-Item -Destination kv:/new -Force } finally { Remove-Item kv:/a/x } }
     ) {
         Reset-Keys a/x b/x
-        $errors = & { $ErrorActionPreference = 'Continue'; & $_ 2>&1 }
-        "$errors" | Should -BeLike '*earlier item*slash.'
+        $_ | Should -Throw '*earlier item*slash.'
         Get-State | Should -Match '^b/x=b/x new(/x)?=a/x$'
     }
 
@@ -158,7 +157,7 @@ Describe 'Copying and moving' {
 
     It 'does not rename a piped item over a later item' {
         Reset-Keys 1 2
-        { Get-ChildItem kv:/ | Rename-Item -NewName { [int] $_.Name + 1 } -Force } | Should-FailOnce KvConflict
+        { Get-ChildItem kv:/ | Rename-Item -NewName { [int] $_.Name + 1 } -Force -ErrorAction Continue } | Should-FailOnce KvConflict
         Get-State | Should -BeExactly '1=1 3=2'
     }
 
