@@ -50,18 +50,20 @@ public sealed partial class KvStoreProvider
 
             return exists;
         }
-        catch (ActionPreferenceStopException) when (HasNextStep)
+        catch (ProviderInvocationException) when (HasNextStep)
         {
             // The next step fails in the same way, unless it is a write that needs no permission to read.
             return true;
         }
-        catch (ActionPreferenceStopException failure)
+        catch (ProviderInvocationException failure)
         {
             // Both results could be wrong. If -ErrorAction suppresses the error, a warning is the
             // only way left to stop the command.
             StopAtError(failure.ErrorRecord);
             WithStopPreference("WarningPreference", () => WriteWarning(failure.ErrorRecord.ToString()));
-            return false;
+
+            // The variable ${kv:/path} has no command to stop, but fails when it reads the value.
+            return DynamicParameters is null && !ItemPath.Parse(path).IsKeyOnly;
         }
     }
 

@@ -24,7 +24,7 @@ public sealed partial class KvStoreProvider
             var failure = KvValueException.InvalidArgument(
                 $"The destination '{destination}' is not on a drive of Kv. "
                 + "To write keys to files, use Export-KvKey, or Get-Content and Set-Content.");
-            EndScriptBeforeCommand(failure.ToErrorRecord(destination));
+            EndScript(failure.ToErrorRecord(destination));
         }
 
         return new(path == source ? null : path);

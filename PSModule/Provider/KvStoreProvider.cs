@@ -127,22 +127,10 @@ public sealed partial class KvStoreProvider : NavigationCmdletProvider, IContent
         }
     }
 
-    /// <summary>A provider's own exceptions end only the statement, so a script raises the error.</summary>
+    /// <summary>A provider's own exceptions end only the statement, so a script throws the error again. The
+    /// trap keeps $ErrorActionPreference from suppressing it. PowerShell would wrap any other type of
+    /// exception while it expands a wildcard to get the dynamic parameters of a command.</summary>
     private void EndScript(ErrorRecord error)
-    {
-        // PowerShell expands a command's wildcards for the first time to get its dynamic parameters.
-        if (IsExpanding && DynamicParameters is null)
-        {
-            EndScriptBeforeCommand(error);
-        }
-
-        InvokeCommand.InvokeScript(
-            @"Microsoft.PowerShell.Utility\Write-Error -ErrorRecord $args[0] -ErrorAction Stop", error);
-    }
-
-    /// <summary>While PowerShell gets dynamic parameters, it turns every exception into an error of the
-    /// statement, except for the exception of ThrowTerminatingError.</summary>
-    private void EndScriptBeforeCommand(ErrorRecord error)
     {
         try
         {
@@ -150,7 +138,7 @@ public sealed partial class KvStoreProvider : NavigationCmdletProvider, IContent
         }
         catch (ProviderInvocationException failure)
         {
-            InvokeCommand.InvokeScript("$ErrorActionPreference = 'Stop'; throw $args[0]", failure);
+            InvokeCommand.InvokeScript("trap { break } throw $args[0]", failure);
         }
     }
 

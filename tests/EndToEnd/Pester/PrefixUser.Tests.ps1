@@ -74,14 +74,15 @@ Describe 'The user of a prefix' {
 
     It 'ends the script if a read on a drive is refused: <_>' -ForEach @(
         'Get-ChildItem kv:/web/, kv:/other -Recurse | ForEach-Object { } -End { "incomplete" }'
-        'Get-ChildItem kv:/ -ErrorAction Ignore', 'Get-Item kv:/other/*', 'Get-Content kv:/other -ErrorAction Ignore'
+        'Get-ChildItem kv:/ -ErrorAction Ignore', 'Get-Item kv:/other/*', '${kv:/other} = 1'
+        'Get-Content kv:/other -ErrorAction Ignore'
     ) {
         Set-KvKey web/page 1
         Invoke-Script "$mount; $_; 'continued'" | Select-Object -Unique | Should -Be KvPermissionDenied
     }
 
     It 'gets no result from Test-Path for another prefix, despite -ErrorAction' {
-        $output = Invoke-Script "$mount; Test-Path kv:/other -ErrorAction Ignore; 'continued'"
+        $output = Invoke-Script "$mount; `$exists = Test-Path kv:/other -ErrorAction Ignore; 'continued'"
         $output | Should -BeExactly ActionPreferenceStop
     }
 

@@ -19,6 +19,8 @@ Describe 'A read without a response' -Tag Extended {
         'if (-not (Test-Path kv:/cfg)) { "default" }'
         '$value = Get-Content kv:/cfg -ErrorAction SilentlyContinue'
         '$exists = Test-Path kv:/cfg/*'
+        '$paths = Resolve-Path kv:/cfg/*'
+        '$value = ${kv:/cfg}'
         '$items = Get-ChildItem kv:/cfg/* -ErrorAction SilentlyContinue'
         '$ErrorActionPreference = "SilentlyContinue"; Copy-Item kv:/cfg/* kv:/copy/'
     ) {
@@ -35,7 +37,7 @@ Describe 'A read without a response' -Tag Extended {
     It 'gives Test-Path no result, despite -ErrorAction' {
         $tests = 'Test-Path kv:/cfg', 'Test-Path kv:/cfg -PathType Leaf', 'Test-Path kv:/cfg/ -PathType Container', 'Test-Path kv:/c*',
             'Test-Path kv:/c* -PathType Leaf', 'Set-Location Env:; "kv:/cfg" | Test-Path'
-        $script = $tests | ForEach-Object { "try { $_ -ErrorAction Ignore } catch { 'caught' }" }
+        $script = $tests | ForEach-Object { "try { (& { $_ -ErrorAction Ignore }) } catch { 'caught' }" }
         Invoke-InOutage ($script -join '; ') | Should -Be (@('caught') * $tests.Count)
     }
 }
