@@ -281,6 +281,8 @@ Describe 'The keys of locks and tasks' {
         Set-KvKey kv-tasks/nightly/record 1
     }
 
+    AfterEach { Remove-KvKey -LiteralKey ($claims + 'kv-tasks/nightly/record') -ErrorAction Ignore }
+
     It 'are not removed by <_>' -ForEach @(
         { Remove-Item kv:/deploy/*, all:/kv-tasks/*/* }
         { Remove-Item kv:/*/*, all:/kv-tasks/*/record }

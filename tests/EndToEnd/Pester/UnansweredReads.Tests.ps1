@@ -37,7 +37,7 @@ Describe 'A read without a response' -Tag Extended {
     It 'gives Test-Path no result, despite -ErrorAction' {
         $tests = 'Test-Path kv:/cfg', 'Test-Path kv:/cfg -PathType Leaf', 'Test-Path kv:/cfg/ -PathType Container', 'Test-Path kv:/c*',
             'Test-Path kv:/c* -PathType Leaf', 'Set-Location Env:; "kv:/cfg" | Test-Path'
-        $script = $tests | ForEach-Object { "try { (& { $_ -ErrorAction Ignore }) } catch { 'caught' }" }
+        $script = $tests | ForEach-Object { "try { `$found = & { $_ -ErrorAction Ignore }; `$found } catch { 'caught' }" }
         Invoke-InOutage ($script -join '; ') | Should -Be (@('caught') * $tests.Count)
     }
 }
