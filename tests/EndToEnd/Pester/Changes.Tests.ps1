@@ -109,7 +109,8 @@ Describe 'A plan' {
 
     It 'fails and names the key after: <Change>' -ForEach @(
         @{ Key = 'app/kill'; Change = { Set-KvKey app/kill on } }
-        @{ Key = 'app/kill'; Change = { Set-KvKey app/kill on -TimeToLive 1h } }
+        @{ Key = 'app/c'; Change = { Set-KvKey app/c on -TimeToLive 1h } }
+        @{ Key = 'app/c'; Change = { Set-KvKey app/c on; Remove-KvKey app/c } }
         @{ Key = 'app/a'; Change = { Set-KvKey app/a 5 } }
         @{ Key = 'app/a'; Change = { Remove-KvKey app/a } }
         @{ Key = 'app/b'; Change = { Set-KvKey app/b 2 } }
@@ -120,6 +121,39 @@ Describe 'A plan' {
             Should -Throw "*'$Key'*Nothing was written*" -ErrorId 'KvConflict*' -PassThru
         $failure.Exception.RecommendedAction | Should -BeLike '*-OutPlan*'
         Get-Text | Should -Be $before
+    }
+
+    It 'ignores expiring keys that it does not write' {
+        Set-KvKey app/beat 1 -TimeToLive 1h
+        $null = Sync-KvKey $TestDrive/app.env app/ -Delete -OutPlan $plan
+        Set-KvKey app/beat 2 -TimeToLive 1h
+        Set-KvKey app/pulse 1 -TimeToLive 1h
+        Sync-KvKey -Plan $plan
+        Get-Text | Should -Be app/a=1, app/b=2, app/beat=2, app/c=3, app/pulse=1
+    }
+
+    It 'that only adds a key cannot be applied again after its undo' {
+        $null = Sync-KvKey (New-Settings 'new=1') app/ -OutPlan $plan
+        Sync-KvKey -Plan $plan
+        Get-KvChange app/ | Select-Object -First 1 | Undo-KvChange
+        { Sync-KvKey -Plan $plan } | Should -Throw "*'app/new' has changed*" -ErrorId 'KvConflict*'
+    }
+
+    It 'shows its digest, can require it, and reports that it was applied' {
+        $digest = $shown[0].Digest
+        $saved = Sync-KvKey $TestDrive/app.env app/ -Delete -OutPlan $plan -InformationAction Continue 6>&1
+        "$saved" | Should -BeLike "*Saved the plan $digest for *"
+        foreach ($wrong in '0123456789abcdef', '', $null) {
+            { Sync-KvKey -Plan $plan -Digest $wrong } | Should -Throw "*has the digest $digest*"
+        }
+
+        $applied = Sync-KvKey -Plan $plan -Digest $digest -InformationAction Continue 6>&1
+        "$applied" | Should -BeLike "Applied the plan $digest to *: 1 added, 1 changed, 1 removed."
+    }
+
+    It 'has another digest after a value in its file was edited' {
+        (Get-Content $plan) -replace '"value":"Mw=="', '"value":"NA=="' | Set-Content $plan
+        { Sync-KvKey -Plan $plan -Digest $shown[0].Digest } | Should -Throw '*is not the reviewed plan*'
     }
 
     It 'keeps its comment, and does not replace its source' {
@@ -144,6 +178,13 @@ Describe 'Sync-KvKey with piped keys' {
         Sync-KvKey (New-Settings 'b=2', 'c=3') app/ -Delete
     }
 
+    It 'takes an expiring key only with -IncludeLeased, and makes it permanent' {
+        Set-KvKey app/beat 1 -TimeToLive 1h
+        { Get-KvKey app/ -Prefix | Sync-KvKey -Prefix app/ } | Should -Throw '*app/beat*-IncludeLeased*'
+        Get-KvKey app/ -Prefix | Sync-KvKey -Prefix app/ -IncludeLeased
+        (Get-KvKey app/beat).LeaseId | Should -Be 0
+    }
+
     It 'makes the prefix equal to them' {
         $keys | Sync-KvKey -Prefix app/ -Delete -Connection $connection
         Get-Text | Should -Be app/a=1, app/b=1
@@ -152,7 +193,7 @@ Describe 'Sync-KvKey with piped keys' {
     It 'writes nothing if the keys are incomplete: <_>' -ForEach @(
         { @() | Sync-KvKey -Prefix app/ -Delete }
         { Get-KvKey app/b -KeysOnly | Sync-KvKey -Prefix app/ -Delete }
-        { Get-KvKey app/b, app/missing -ErrorAction SilentlyContinue | Sync-KvKey -Prefix app/ -Delete }
+        { Get-KvKey app/b -Revision 9000000000 -ErrorAction SilentlyContinue | Sync-KvKey -Prefix app/ }
         { $keys | Sync-KvKey -Prefix other/ -Delete }
     ) {
         $_ | Should -Throw
@@ -221,9 +262,11 @@ Describe 'The records of changes' {
         (Get-KvChange $folder | Select-Object -First 1).Comment | Should -Be why
     }
 
-    It 'can be undone, including the keys outside the listed folder' {
+    It 'are undone beyond the listed folder only with -Force' {
         Rename-KvKey $folder "new$folder" -Prefix
-        Get-KvChange "new$folder" | Select-Object -First 1 | Undo-KvChange
+        $change = Get-KvChange "new$folder" | Select-Object -First 1
+        { $change | Undo-KvChange } | Should -Throw "*not listed, such as '${folder}b'*add -Force*"
+        $change | Undo-KvChange -Force
         Get-Text $folder | Should -Be "${folder}b=2", "${folder}c=3"
         Get-Text "new$folder" | Should -BeNullOrEmpty
         (Get-KvChange $folder | Select-Object -First 1).Comment | Should -BeLike 'Undo revision *'
@@ -240,9 +283,60 @@ Describe 'The records of changes' {
         Set-KvKey "${folder}instance" up -LeaseId $lease.LeaseId
         Remove-KvKey $folder -Prefix -Force
         $lease | Remove-KvLease
-        Get-KvChange $folder | Select-Object -First 1 | Undo-KvChange -WarningVariable warned 3>$null
+        Get-KvChange $folder | Select-Object -First 1 | Undo-KvChange
         Get-Text $folder | Should -Be "${folder}b=2", "${folder}c=3"
-        "$warned" | Should -BeLike '*leases have ended: 1.'
+    }
+
+    It 'are undone to an absent key if its earlier lease has ended' {
+        $lease = New-KvLease 1h
+        Set-KvKey "${folder}instance" up -LeaseId $lease.LeaseId
+        Sync-KvKey (New-Settings 'b=9', 'instance=down') $folder
+        $lease | Remove-KvLease
+        Get-KvChange $folder | Select-Object -First 1 | Undo-KvChange
+        Get-Text $folder | Should -Be "${folder}b=2", "${folder}c=3"
+    }
+
+    It 'are undone a second time only with -Force' {
+        $rollback = { Get-KvChange $folder | Select-Object -First 1 | Undo-KvChange -Comment mine @args }
+        & $rollback
+        $rollback | Should -Throw '*is itself the undo of revision*add -Force*'
+        Get-Text $folder | Should -Be "${folder}a=1"
+        & $rollback -Force
+        Get-Text $folder | Should -Be "${folder}b=2", "${folder}c=3"
+    }
+
+    It 'show a pipeline as one change among the writes of others, and undo all of it' {
+        1..300 | ForEach-Object {
+            if ($_ % 100 -eq 0) { Set-KvKey "${folder}other" $_ }
+            [pscustomobject] @{ Key = "${folder}k$($_ % 290)"; Value = $_ }
+        } | Set-KvKey -Comment piped
+        $changes = Get-KvChange $folder | Select-Object -First 5
+        $changes.Comment | Should -Be piped, '', '', '', second
+        $changes[0].Keys | Should -HaveCount 290
+        $changes[0].FirstRevision | Should -BeLessThan $changes[3].Revision
+        $changes[0] | Undo-KvChange
+        Get-Text $folder | Should -Be "${folder}b=2", "${folder}c=3", "${folder}other=300"
+    }
+
+    It 'refuse to undo the start of a pipeline that has continued in another folder' {
+        "${folder}b", 'outside' | Remove-KvKey
+        $change = Get-KvChange $folder | Select-Object -First 1
+        { $change | Undo-KvChange } | Should -Throw "*such as 'outside'*"
+        $change | Undo-KvChange -Force
+        Test-KvKey "${folder}b", outside | Should -Be $true, $true
+    }
+
+    It 'refuse to undo a pipeline if another client has written between its writes of one key' {
+        1, 2 | ForEach-Object {
+            Set-KvKey "${folder}b" other
+            [pscustomobject] @{ Key = "${folder}b"; Value = $_ }
+        } | Set-KvKey
+        { Get-KvChange $folder | Select-Object -First 1 | Undo-KvChange } | Should -Throw "*'${folder}b' has changed*"
+    }
+
+    It 'do not link a pipeline to the revision of another client if its first key is absent' {
+        "${folder}none", "${folder}b" | Remove-KvKey -ErrorAction Ignore
+        (Get-KvChange $folder | Select-Object -First 1).Keys | Should -Be "${folder}b"
     }
 
     It 'are not silently undone if none is selected' {

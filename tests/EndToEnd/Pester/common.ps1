@@ -9,7 +9,8 @@ function Connect-SpecCluster {
     $nodes = Get-KvNode spec-n[123]
     $nodes | Start-KvNode
     $connection = $nodes | Connect-KvCluster
-    Remove-KvKey -From "`0" -Force
+    # Only etcd's own operation also removes the claims of locks and the records of tasks.
+    $null = Invoke-KvTransaction -Then (New-KvOperation Remove * -Prefix)
     Get-KvUser | Remove-KvUser -Confirm:$false
     Get-KvRole | Remove-KvRole -Confirm:$false
     $connection

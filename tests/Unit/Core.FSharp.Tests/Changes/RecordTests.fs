@@ -65,6 +65,35 @@ let ``every kind of write has a record and earlier revisions have none`` () =
 
     Assert.Equal<(int64 * string) list>(expected, recordsOf store.State "a" "\000")
 
+[<Theory>]
+[<InlineData(0)>]
+[<InlineData(3_000)>]
+let ``a whole change has the linked revisions of the same author`` (others: int) =
+    let store = enabled ()
+    let anna = Caller.User("anna", 1UL)
+
+    let write (caller: Caller) (key: string) =
+        run store store.State.Revision caller (put key)
+        store.State.Revision
+
+    let writeOthers () =
+        for number in 1..others do
+            write (anna.WithComment "other") $"other{number}" |> ignore
+
+    writeOthers ()
+    let first = write anna "a"
+    let comment = ChangeLinks.attach "why" $"continues={first}"
+    writeOthers ()
+    let second = write (anna.WithComment comment) "b"
+    write (Caller.User("eve", 1UL).WithComment comment) "c" |> ignore
+    let third = write (anna.WithComment comment) "a"
+    writeOthers ()
+
+    for revision in [ first; second; third ] do
+        let all = Text.bytes "\000"
+        let page = store.State.ListChanges(ListRequest(all, all, WholeChange = revision))
+        Assert.Equal<int64 list>([ third; second; first ], [ for run in page.Records -> run.First ])
+
 [<Fact>]
 let ``records do not affect the hash that etcd compares`` () =
     let plain, recorded = TestStore(), enabled ()

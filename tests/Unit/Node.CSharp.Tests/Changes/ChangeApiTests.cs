@@ -93,6 +93,39 @@ public sealed class ChangeApiTests(NodeFixture fixture) : IClassFixture<NodeFixt
         await RefusedAsync(Puts("refused/", 1, 1), StatusCode.InvalidArgument, error, headers);
     }
 
+    [Theory]
+    [InlineData("continues=0")]
+    [InlineData("continues=-1")]
+    [InlineData("undoes=1,other")]
+    public async Task An_invalid_link_is_refused(string link) => await RefusedAsync(
+        Puts("refused/", 1, 1), StatusCode.InvalidArgument, "header kv-change", [new("kv-change", link)]);
+
+    [Fact]
+    public async Task A_whole_change_is_listed_in_pages_with_its_links_and_plain_comments()
+    {
+        var first = (await _changes.ApplyAsync(Puts("head/", 4, 1_000_000))).Header.Revision;
+        await _changes.ApplyAsync(Puts("between/", 1, 1));
+        Metadata headers = [.. Comment("why"), new("kv-change", $"continues={first},undoes=1")];
+        await _changes.ApplyAsync(Puts("tail/", 4, 1_000_000), headers);
+
+        var request = new ListRequest { Key = Text("\0"), RangeEnd = Text("\0"), WholeChange = true };
+        (request.MinRevision, request.MaxRevision) = (first, first);
+        List<Change> listed = [];
+        do
+        {
+            var page = await _changes.ListAsync(request);
+            Assert.True(page.IsWholeChange);
+            listed.AddRange(page.Changes);
+            request.PageToken = page.PageToken;
+        }
+        while (!request.PageToken.IsEmpty);
+
+        Assert.Equal(8, listed.Sum(part => part.Events.Count));
+        Assert.Equal(
+            [(first + 2, "why", first, 1L), (first, "", 0L, 0L)],
+            listed.Select(part => (part.Revision, part.Comment, part.Continues, part.Undoes)).Distinct());
+    }
+
     [Fact]
     public async Task A_repeated_change_succeeds_although_its_condition_no_longer_holds()
     {

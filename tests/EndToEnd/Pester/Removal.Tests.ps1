@@ -1,0 +1,57 @@
+# Tests that removing many keys leaves Kv's own keys, at any size of the folder.
+
+BeforeAll {
+    . "$PSScriptRoot/common.ps1"
+    $null = Connect-SpecCluster
+
+    function Get-Revision { (Invoke-KvTransaction -Then (New-KvOperation Get none)).Revision }
+
+    function Add-Key([string] $Prefix, [int] $Count) {
+        1..$Count | ForEach-Object { [pscustomobject] @{ Key = "$Prefix$_"; Value = $_ } } | Set-KvKey @args
+    }
+}
+
+Describe 'Removing a folder with a lock' {
+    BeforeEach {
+        Add-Key deploy/0 300
+        Add-Key deploy/z 300
+        $held = Lock-KvResource deploy
+    }
+
+    AfterEach { $held | Unlock-KvResource -ErrorAction Ignore }
+
+    It 'takes one revision with <_> expiring keys, and returns the removed keys' -ForEach 3, 200 {
+        Add-Key deploy/beats/ $_ -TimeToLive 1h
+        $before = Get-Revision
+        $removed = Remove-KvKey deploy/ -Prefix -Force -PassThru
+        Get-Revision | Should -Be ($before + 1)
+        $removed | Should -HaveCount (600 + $_)
+        $removed[0].Value | Should -Be 1
+        (Get-KvKey deploy/ -Prefix).Key | Should -Be $held.Key
+    }
+
+    It 'leaves a claim that was created after the plan' {
+        $later = @{}
+        Remove-KvKey deploy/ -Prefix -Force -Verbose 4>&1 | Where-Object { "$_" -like 'Performing*' } |
+            ForEach-Object { $later.Lock = Lock-KvResource deploy/z2 }
+        (Get-KvKey deploy/ -Prefix).Key | Should -Be $held.Key, $later.Lock.Key
+        $later.Lock | Unlock-KvResource
+    }
+
+    It 'still removes the claim by its exact name: <_>' -ForEach @(
+        { Remove-KvKey $held.Key }
+        { Get-KvKey $held.Key | Remove-KvKey }
+    ) {
+        & $_
+        Test-KvKey $held.Key | Should -BeFalse
+    }
+}
+
+Describe 'Removing all keys' {
+    It 'leaves only the records of tasks' {
+        'a', 'kv-tasks', 'kv-tasks/note', 'kv-tasks/report/record', 'kv-tasks/report/z', 'z' |
+            Set-KvKey -Key { $_ } -Value 1
+        Remove-KvKey * -Force
+        (Get-KvKey *).Key | Should -Be kv-tasks/report/record
+    }
+}
