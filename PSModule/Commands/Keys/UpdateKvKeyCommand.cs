@@ -1,6 +1,7 @@
 using System;
 using System.Collections;
 using System.Collections.Generic;
+using System.Collections.ObjectModel;
 using System.Linq;
 using System.Management.Automation;
 using Kv.PowerShell.Client;
@@ -43,6 +44,11 @@ public sealed class UpdateKvKeyCommand : KvConnectedCommandBase, ICommented
     [Parameter]
     public SwitchParameter AsJson { get; set; }
 
+    /// <summary>Passes the current value as text, even if it is a number.</summary>
+    [Parameter]
+    [UnsetTransformation(false)]
+    public SwitchParameter AsText { get; set; }
+
     /// <summary>The maximum nesting depth for -AsJson.</summary>
     [Parameter]
     [ValidateRange(1, 128)]
@@ -59,11 +65,18 @@ public sealed class UpdateKvKeyCommand : KvConnectedCommandBase, ICommented
 
     private protected override bool FollowsInput => true;
 
+    private protected override bool IsWrite => true;
+
     private ValueForm Form => AsJson ? ValueForm.Json : ValueForm.Text;
 
     /// <inheritdoc/>
     protected override void ProcessRecord() => Try(Key, () =>
     {
+        if (AsText && AsJson)
+        {
+            throw KvValueException.Conflict("-AsText and -AsJson cannot be used together.");
+        }
+
         if (!ShouldProcess($"key '{Key}'", "Update"))
         {
             return;
@@ -123,15 +136,9 @@ public sealed class UpdateKvKeyCommand : KvConnectedCommandBase, ICommented
     {
         var stored = current?.Value ?? (Default is null ? null : KvValue.Write(Default, AsJson, Depth));
         var value = stored is null ? null : KvValue.Read(stored, Form, Key);
-        var arithmetic = AsJson ? null : new TextArithmetic(ScriptBlock!, GetVariableValue);
-        if (arithmetic is not null && value is string text)
-        {
-            value = arithmetic.Convert(text, Key);
-        }
-
-        // A script that continued after an error would return a wrong value.
-        List<PSVariable> variables = [new("_", value), new("ErrorActionPreference", ActionPreference.Stop)];
-        var output = ScriptBlock!.InvokeWithContext(null, variables, [value]);
+        var number = !AsJson && !AsText && value is string text ? PlainNumber.Parse(text) : null;
+        value = number ?? value;
+        var output = Run(value, number is not null);
         if (IsList(value, [.. output.Select(KvValue.Plain)]))
         {
             return KvValue.Write(output.ToArray(), AsJson, Depth);
@@ -146,9 +153,69 @@ public sealed class UpdateKvKeyCommand : KvConnectedCommandBase, ICommented
                 + $"{output.Count(item => item is not null)}. Nothing was written.");
         }
 
-        arithmetic?.CheckResult(value, output[0].BaseObject, Key);
-        return KvValue.Write(output[0], AsJson, Depth);
+        return KvValue.Write(AsJson || AsText ? output[0] : Checked(value, output[0]), AsJson, Depth);
     }
+
+    private Collection<PSObject> Run(object? value, bool isNumber)
+    {
+        // A script that continued after an error would return a wrong value.
+        List<PSVariable> variables = [new("_", value), new("ErrorActionPreference", ActionPreference.Stop)];
+        try
+        {
+            return ScriptBlock!.InvokeWithContext(null, variables, [value]);
+        }
+        catch (RuntimeException failure) when (failure is not PipelineStoppedException)
+        {
+            var error = new ErrorRecord(failure.ErrorRecord, failure);
+            var isOwnError = failure.WasThrownFromThrowStatement || failure is ActionPreferenceStopException;
+            if (isNumber && !isOwnError)
+            {
+                error.ErrorDetails = new(
+                    $"{error.Exception.Message.TrimEnd('.')}. The script received the value of "
+                    + $"'{Printable.Line(Key)}' as a number. To receive text, add -AsText.");
+            }
+
+            End(error);
+            throw;
+        }
+    }
+
+    /// <summary>Returns the value to store. A number gets its plain spelling, because the next update would
+    /// receive the 2.0 of 1.5 + 0.5 as text.</summary>
+    /// <exception cref="KvValueException">The result of a calculation is wrong.</exception>
+    private object? Checked(object? old, PSObject output)
+    {
+        var result = KvValue.AsTyped(output);
+        if (old is string before)
+        {
+            if (result is string after && HasAppendedDigits(before, after))
+            {
+                throw KvValueException.InvalidArgument(
+                    $"The value of '{Key}' is text, because it is not a number in its plain spelling, and "
+                    + "the script has appended digits to it. Nothing was written. To calculate, write "
+                    + "[decimal] $_. To append text, add -AsText.");
+            }
+
+            return result;
+        }
+
+        var plain = PlainNumber.Format(result);
+        if (plain is null && result is double && old is not null)
+        {
+            throw KvValueException.InvalidArgument(
+                $"The result for '{Key}' is too large or too small to be exact. Nothing was written. "
+                + "Calculate with [bigint] $_ or [decimal] $_.");
+        }
+
+        return plain ?? result;
+    }
+
+    /// <summary>For the text 1.10, { $_ + 1 } returns 1.101, and { $_ * 2 } returns 1.101.10.</summary>
+    private static bool HasAppendedDigits(string before, string after) =>
+        after.Length > before.Length
+        && after.StartsWith(before, StringComparison.Ordinal)
+        && char.IsDigit(after[before.Length])
+        && PlainNumber.IsNumeric(before);
 
     /// <summary>PowerShell returns a list as its items, so only the old value tells whether one item is the
     /// whole result.</summary>

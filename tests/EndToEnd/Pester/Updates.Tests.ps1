@@ -39,45 +39,95 @@ Describe 'Update-KvKey' {
         foreach ($change in @(
                 { $_ + 1 }, { $_ += 1; $_ }, { $old = $_; $old + 1 }, { $_ + $one }, { $_ + $digit }, { param($old) $old + 1 }, { $args[0] + 1 }
                 { [int] ($_ + 1) }, { ($_ + 1) % 10 }, { $_ | ForEach-Object { $_ + 1 } }, { [int] $_ + 1 }, { 1 + $_ }
-                { $old = if ($_) { $_ } else { 0 }; $old + 1 }, { $old = [int] $_.Trim(); $old + 1 }, { param([int] $old) $old + 1 })) {
+                { $old = if ($_) { $_ } else { 0 }; $old + 1 }, { param([int] $old) $old + 1 })) {
             @{ Before = '5'; After = '6'; Change = $change }
         }
         @{ Before = '5'; After = '10'; Change = { $_ * 2 } }
         @{ Before = '5'; After = 'v6'; Change = { "v$($_ + 1)" } }
         @{ Before = '10'; After = '0'; Change = { if ($_ -gt 9) { 0 } else { $_ + 1 } } }
         @{ Before = '007'; After = '007'; Change = { if ($_ -gt 100) { '000' } else { $_ } } }
-        @{ Before = '12345'; After = '5'; Change = { & { $args[0].Length } $_ } }
-        @{ Before = '0'; After = 'set'; Change = { Write-Verbose $_; if ($_) { 'set' } else { 'unset' } } }
-        @{ Before = '7'; After = '7,8'; Change = { $_ + (',{0}' -f 8) } }
-        @{ Before = '5'; After = '51'; Change = { "$([int] $_ * 10 + 1)" } }
-        @{ Before = '1.50'; After = '2.50'; Change = { $_ + 1 } }
-        @{ Before = "5`n"; After = '6'; Change = { $_ + 1 } }
+        @{ Before = '9'; After = '9'; Change = { if ($_ -ge 20) { $_ - 20 } else { $_ } } }
+        @{ Before = '5'; After = '6'; Change = { Add-One $_ } }
+        @{ Before = '-1'; After = '0'; Change = { $_ + 1 } }
+        @{ Before = '5'; After = '2.5'; Change = { $_ / 2 } }
+        @{ Before = '1.5'; After = '2'; Change = { $_ + 0.5 } }
+        @{ Before = '0.1'; After = '0.3'; Change = { $_ + 0.2 } }
+        @{ Before = '-0.5'; After = '0'; Change = { $_ + 0.5 } }
+        @{ Before = '0'; After = '0'; Change = { $_ * -1.5 } }
+        @{ Before = '1'; After = '0.000001'; Change = { $_ / 1000000 } }
+        @{ Before = '2147483647'; After = '2147483648'; Change = { $_ + 1 } }
+        @{ Before = '9223372036854775807'; After = '9223372036854775808'; Change = { [bigint] $_ + 1 } }
         @{ Before = '99999999999999999999'; After = '100000000000000000000'; Change = { $_ + 1 } }
-        @{ Before = '5'; After = '51'; Change = { $_ + '1' } }
         @{ Before = '5'; After = '51'; Change = { "${_}1" } }
-        @{ Before = '5'; After = '5,6'; Change = { $_ + ',' + 6 } }
-        @{ Before = '5'; After = '5-rc'; Change = { $_ + $suffix } }
-        @{ Before = '007'; After = '007'; Change = { Write-Output $_ } }
+        @{ Before = '1.50'; After = '2.5'; Change = { [decimal] $_ + 1 } }
+        @{ Before = '1.10'; After = '1.10.1'; Change = { $_ + '.1' } }
         @{ Before = '1.10'; After = '10'; Change = { $_.Split('.')[1] } }
     ) {
-        $one, $digit, $suffix = 1, '1', '-rc'
+        function Add-One($Number) { $Number + 1 }
+        $one, $digit = 1, '1'
         Set-KvKey number $Before
         Update-KvKey number $Change 3>&1 | Should -BeNullOrEmpty
         (Get-KvKey number).Value | Should -BeExactly $After
+    }
+
+    It 'passes <Value> as <Type>, and does not change it, in a culture with a decimal comma' -ForEach @(
+        '0', '-7', '9223372036854775807' | ForEach-Object { @{ Value = $_; Type = 'Int64' } }
+        '1.5', '-0.001', '0.1234567890123456789012345678' | ForEach-Object { @{ Value = $_; Type = 'Decimal' } }
+        @{ Value = '-9223372036854775809'; Type = 'BigInteger' }
+        '007', '1.10', '1.0', '1,5', '-0', '+1', '.5', '5.', '1e3', ' 5', '0x10', 'NaN', "0.$('1' * 30)" |
+            ForEach-Object { @{ Value = $_; Type = 'String' } }
+    ) {
+        $before = Set-KvKey number $Value -PassThru
+        $seen, $culture = @{}, [cultureinfo]::CurrentCulture
+        $comma = [cultureinfo]::InvariantCulture.Clone()
+        $comma.NumberFormat.NumberDecimalSeparator, $comma.NumberFormat.NumberGroupSeparator = ',', '.'
+        try {
+            [cultureinfo]::CurrentCulture = $comma
+            $after = Update-KvKey number { $seen.Type = $_.GetType().Name; $_ } -PassThru
+        }
+        finally { [cultureinfo]::CurrentCulture = $culture }
+        $seen.Type | Should -Be $Type
+        $after.ModRevision | Should -Be $before.ModRevision
+    }
+
+    It 'passes a number as text with -AsText' {
+        Set-KvKey number 5
+        (Update-KvKey number { $_ + 1 } -AsText -PassThru).Value | Should -BeExactly '51'
+        { Update-KvKey number { $_ } -AsText -AsJson } | Should-FailOnce KvParameterConflict
+    }
+
+    It 'names -AsText if {<_>} fails for a number' -ForEach { $_ + '-rc' }, { $_.Trim() } {
+        $change = $_
+        Set-KvKey number 5
+        $failure = try { Update-KvKey number $change } catch { $_ }
+        "$failure" | Should -BeLike '*add -AsText*'
+    }
+
+    It 'ends the script if {<_>} fails' -ForEach '$null', '1 / 0', 'throw "no"', 'Write-Error no' {
+        $connect = "`$null = Connect-KvCluster $((Get-KvNode spec-n1).ClientUrl)"
+        $output = @(Invoke-Script "$connect; Update-KvKey number { $_ }; 'continued'")
+        $output | Should -HaveCount 1
+        $output | Should -Not -Contain continued
+    }
+
+    It 'passes on the exception of its script' {
+        $caught = try { Update-KvKey number { throw [IO.InvalidDataException] 'no' } } catch [IO.InvalidDataException] { "$_" }
+        $caught | Should -Be no
     }
 
     It 'calculates with its default' {
         (Update-KvKey unborn { $_ + 1 } -Default 5 -PassThru).Value | Should -Be 6
     }
 
-    It 'writes nothing if {<_>} could mean a number or text' -ForEach @(
-        { $_ + 1 + $_.Length }, { Add-One $_ }, { $_.Trim() + 1 }, { $row = @{ Value = $_ }; $row.Value + 1 }, { $_ + (Get-Random 9) }
+    It 'refuses the wrong result of {<Change>} for <Before>' -ForEach @(
+        @{ Before = '1.50'; Change = { $_ + 1 } }
+        @{ Before = '007'; Change = { $_ * 2 } }
+        @{ Before = "5`n"; Change = { $_ + 1 } }
+        @{ Before = '9223372036854775807'; Change = { $_ + 1 } }
     ) {
-        function Add-One($Number) { $Number + 1 }
-        $change = $_
-        Set-KvKey number 5
-        { Update-KvKey number $change } | Should-FailOnce KvArgumentInvalid
-        (Get-KvKey number).Value | Should -Be 5
+        Set-KvKey number $Before
+        { Update-KvKey number $Change } | Should-FailOnce KvArgumentInvalid
+        (Get-KvKey number).Value | Should -BeExactly $Before
     }
 
     It 'starts a list from its default' {
