@@ -64,6 +64,7 @@ internal static class Application
             throw new CtlException(ExitCode.Error, $"{mistake}\nRun '{HelpText.PathOf(parsed.CommandResult.Command)} --help' for usage.");
         }
 
+        FlagRules.Check(parsed);
         return parsed;
     }
 

@@ -4,7 +4,7 @@ using Kv.Node.Options;
 
 namespace Kv.Ctl.CommandLine;
 
-/// <summary>A flag. It can be given more than once, and the last value counts, as in etcdctl.</summary>
+/// <summary>A flag. <see cref="FlagRules"/> decides whether it can be repeated or empty.</summary>
 internal abstract class Flag : Option<string>
 {
     protected Flag(string name, string help, string defaultText, string? letter)
@@ -22,11 +22,28 @@ internal abstract class Flag : Option<string>
     /// <summary>Whether the flag can be given without a value.</summary>
     public bool IsSwitch => this is Flag<bool>;
 
+    /// <summary>Whether the values of a repeated flag form one list.</summary>
+    public bool IsList { get; private init; }
+
+    /// <summary>Whether an empty value, which comes from an unset variable, would act like no flag.</summary>
+    public bool NeedsText { get; private init; }
+
     public static Flag<bool> Switch(string name, string help, bool value = false, string? letter = null) =>
         new(name, help, value, ParseBoolean, value ? "true" : "false", letter);
 
     public static Flag<string> Text(string name, string help, string value = "", string? letter = null) =>
         new(name, help, value, text => text, value, letter);
+
+    public static Flag<string> NonEmptyText(string name, string help, string value = "") =>
+        new(name, help, value, text => text, value, null) { NeedsText = true };
+
+    /// <summary>Creates a flag with comma-separated values, which can be repeated.</summary>
+    public static Flag<string> List(string name, string help, string value = "") =>
+        new(name, help, value, text => text, value, null)
+        {
+            IsList = true,
+            CustomParser = result => string.Join(',', result.Tokens.Select(token => token.Value)),
+        };
 
     public static Flag<long> Number(string name, string help, long value = 0) =>
         new(name, help, value, GoText.ParseInteger, $"{value}", null);

@@ -12,7 +12,7 @@ internal sealed class GlobalFlags
 {
     private const string EndpointsName = "endpoints";
 
-    private readonly Flag<string> _endpoints = Flag.Text(EndpointsName, "Members to connect to: comma-separated host:port pairs or URLs.", "127.0.0.1:2379");
+    private readonly Flag<string> _endpoints = Flag.List(EndpointsName, "Members to connect to: comma-separated host:port pairs or URLs.", "127.0.0.1:2379");
     private readonly Flag<string> _profile = Flag.Text("profile", "Name or .kvprofile file of a cluster, instead of --endpoints and --cacert.");
     private readonly Flag<string> _cacert = Flag.Text("cacert", "CA certificates to verify servers with, in PEM.");
     private readonly Flag<string> _cert = Flag.Text("cert", "Client certificate, in PEM.");
@@ -221,8 +221,8 @@ internal sealed class GlobalFlags
     /// <summary>Returns the endpoints of all --endpoints flags, or those in the environment.</summary>
     private List<string> Endpoints(ParseResult parsed)
     {
-        var given = parsed.GetResult(_endpoints) is { Implicit: false } result
-            ? string.Join(',', result.Tokens.Select(token => token.Value))
+        var given = _endpoints.IsGiven(parsed)
+            ? _endpoints.Get(parsed)
             : Environment.GetEnvironmentVariable(Variable(_endpoints));
         // etcdctl reads the list as CSV, so quotes that an environment file has kept are no part of it.
         given = given?.Replace("\"", "", StringComparison.Ordinal);

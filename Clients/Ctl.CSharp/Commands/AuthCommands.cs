@@ -84,6 +84,10 @@ internal sealed class UserAddCommand : CtlCommand
         var user = parts[0];
         Invocation.Require(user.Length > 0 || parts.Length == 1, "empty user name is not allowed");
         var hasNone = run.Get(_hasNone);
+        bool[] sources = [hasNone, parts.Length == 2, _password.IsGiven(run.Parsed)];
+        Invocation.Require(
+            sources.Count(isGiven => isGiven) <= 1 || ProgramName.IsEtcdctl,
+            "choose only one of user:password, --new-user-password and --no-password");
         var password = hasNone ? ""
             : parts.Length == 2 ? parts[1]
             : run.Get(_password) is { Length: > 0 } given ? given

@@ -19,7 +19,10 @@ internal abstract class LoadCheckCommand : CtlCommand
     protected LoadCheckCommand(string name, string help)
         : base(name, help, "[options]")
     {
-        _prefix = Flag.Text("prefix", "Prefix of the keys that are written, and deleted afterwards.", $"/etcdctl-check-{name}/");
+        _prefix = Flag.NonEmptyText(
+            "prefix",
+            "Prefix of the keys that are written, and deleted afterwards.",
+            $"/etcdctl-check-{name}/");
         Add(_load, _prefix, _compacts, _defragments);
     }
 

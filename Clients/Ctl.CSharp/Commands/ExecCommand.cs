@@ -8,7 +8,7 @@ internal sealed class ExecCommand : CtlCommand
         Flag.Text("prefix", "The folder whose keys become variables, such as env/.");
 
     private readonly Flag<string> _allowed =
-        Flag.Text("allow", "Variables that keys may set although they select code, separated by commas.");
+        Flag.List("allow", "Variables that keys may set although they select code, separated by commas.");
 
     public ExecCommand()
         : base("exec", "Runs a program with keys as its environment.", "-- <program> [arguments...]") =>

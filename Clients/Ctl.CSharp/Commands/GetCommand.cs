@@ -14,7 +14,7 @@ internal sealed class GetCommand : CtlCommand
     private readonly Flag<bool> _prefix = Flag.Switch("prefix", "Get all keys that start with the given key.");
     private readonly Flag<bool> _fromKey = Flag.Switch("from-key", "Get all keys from the given key onwards.");
     private readonly Flag<long> _revision = Flag.Number("rev", "Get the keys as they were at this revision.");
-    private readonly Flag<string> _asOf = Flag.Text("as-of", "Get the keys as they were at this time, such as 2026-05-01T10:00:00Z, 10:00 or 15m (ago). Only with kvnode.");
+    private readonly Flag<string> _asOf = Flag.NonEmptyText("as-of", "Get the keys as they were at this time, such as 2026-05-01T10:00:00Z, 10:00 or 15m (ago). Only with kvnode.");
     private readonly Flag<bool> _keysOnly = Flag.Switch("keys-only", "Get only the keys.");
     private readonly Flag<bool> _countOnly = Flag.Switch("count-only", "Get only the number of keys.");
     private readonly Flag<bool> _valueOnly = Flag.Switch("print-value-only", "Print only the values, in the format simple.");

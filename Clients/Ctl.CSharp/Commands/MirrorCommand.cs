@@ -14,8 +14,10 @@ internal sealed class MirrorCommand : CtlCommand
 
     private static readonly TimeSpan ReportInterval = TimeSpan.FromSeconds(30);
 
-    private readonly Flag<string> _prefix = Flag.Text("prefix", "Copy only keys that start with this.");
-    private readonly Flag<string> _destinationPrefix = Flag.Text("dest-prefix", "Replace the prefix with this at the destination.");
+    private readonly Flag<string> _prefix =
+        Flag.NonEmptyText("prefix", "Copy only keys that start with this.");
+    private readonly Flag<string> _destinationPrefix =
+        Flag.NonEmptyText("dest-prefix", "Replace the prefix with this at the destination.");
     private readonly Flag<bool> _hasNoPrefix = Flag.Switch("no-dest-prefix", "Remove the prefix at the destination.");
     private readonly Flag<long> _revision = Flag.Number("rev", "Copy only the changes from this revision onwards.");
     private readonly Flag<long> _operations = Flag.Number("max-txn-ops", "Maximum number of operations in a transaction at the destination.", 128);

@@ -11,6 +11,10 @@ internal sealed class TransactionCommand : CtlCommand
     /// accept 128 lines in each part.</summary>
     private const int LinesMax = 50_000;
 
+    /// <summary>The flags of get, put and del that are no part of their requests.</summary>
+    private static readonly string[] CommandFlags =
+        ["--comment", "--as-of", "--raw", "--stream", "--print-value-only"];
+
     private readonly Flag<bool> _interactive = Flag.Switch("interactive", "Prompt for each part.", letter: "i");
     private readonly Flag<string> _comment = ChangesCommand.CommentFlag();
 
@@ -91,12 +95,23 @@ internal sealed class TransactionCommand : CtlCommand
                 _ => throw Invalid(line),
             };
             inner.RefuseExtra();
+            RefuseUnusedFlags(inner);
             return operation;
         }
         catch (CtlException problem) when (problem.Code == ExitCode.Error)
         {
             throw Invalid(line);
         }
+    }
+
+    private static void RefuseUnusedFlags(Invocation inner)
+    {
+        var unused = FlagRules.Given(inner.Parsed)
+            .FirstOrDefault(flag => inner.Global.All.Contains(flag) || CommandFlags.Contains(flag.Name));
+        Invocation.Require(
+            unused is null || ProgramName.IsEtcdctl,
+            $"{unused?.Name} has no effect in a request of a transaction: remove it, "
+            + "or pass it to txn if txn has this flag");
     }
 
     private static CtlException Invalid(string line) => new(ExitCode.InvalidInput, $"invalid txn request: {line}");

@@ -104,7 +104,10 @@ public sealed class PermissionTests(PermissionTests.Users users) : IClassFixture
         public string Of(string user) => $"{WithCertificate};User={user};Password=pw";
 
         public string[] Flags(string user) =>
-            [.. new Access([_cluster.Endpoints], _authority, _identity).Flags, $"--user={user}:pw"];
+        [
+            .. new Access([_cluster.Endpoints], _authority, _identity).Flags.Except(["--user=root:pw"]),
+            $"--user={user}:pw",
+        ];
 
         public Task RunAsync(string user, params string[] words) =>
             KvCtl.RunAsync([.. Flags(user), .. words]);

@@ -33,5 +33,5 @@ internal sealed class Cli(string endpoints)
 
     /// <summary>Starts a command that keeps running.</summary>
     public RunningCommand Open(params string[] arguments) =>
-        new([.. KvCtl.Words, $"--endpoints={endpoints}", .. arguments]);
+        new([Program, .. KvCtl.WithLimits([$"--endpoints={endpoints}", .. arguments])]);
 }

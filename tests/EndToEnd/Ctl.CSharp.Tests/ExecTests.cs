@@ -47,6 +47,19 @@ public sealed class ExecTests(TwoStores servers)
     }
 
     [Fact]
+    public async Task Every_allow_flag_counts()
+    {
+        await _ctl.RunAsync("put", "allowed/PYTHONPATH", "a");
+        await _ctl.RunAsync("put", "allowed/NODE_OPTIONS", "b");
+
+        var output = await KvCtl.RunAsync(
+            $"--endpoints={servers.KvUrl}", "exec", "--prefix=allowed/", "--allow=PYTHONPATH",
+            "--allow=NODE_OPTIONS", "--", "printenv", "PYTHONPATH", "NODE_OPTIONS");
+
+        Assert.Equal("a\nb\n", output);
+    }
+
+    [Fact]
     public async Task The_program_does_not_start_without_keys_or_with_a_key_that_selects_code()
     {
         string[] exec = [$"--endpoints={servers.KvUrl}", "exec", "--prefix=unsafe/"];

@@ -37,6 +37,34 @@ public sealed class SafeDefaultTests(TwoStores servers)
         Assert.Empty(await _ctl.RunAsync("get", "typed"));
     }
 
+    [Theory]
+    [InlineData("exec --prefix a/ --prefix b/ -- true", "", "--prefix takes one value")]
+    [InlineData("task run t --schedule=@daily --schedule=@hourly -- true", "", "--schedule takes one value")]
+    [InlineData("-w json put dropped 1 --write-out=fields", "", "--write-out takes one value")]
+    [InlineData("del dropped --prefix=false --prefix", "", "--prefix takes one value")]
+    [InlineData("set /dropped 1 --ttl 5 --ttl 6", "", "--ttl takes one value")]
+    [InlineData("txn", "\nput dropped 1 --lease=1 --lease=0\n\n\n", "--lease takes one value")]
+    [InlineData("txn", "\nput dropped 1 --comment=why\n\n\n", "--comment has no effect")]
+    [InlineData("txn", "\nget dropped --as-of=15m\n\n\n", "--as-of has no effect")]
+    [InlineData("txn", "\nput dropped 1 --user=other\n\n\n", "--user has no effect")]
+    [InlineData("get dropped --as-of=", "", "--as-of is empty")]
+    [InlineData("check perf --prefix=", "", "--prefix is empty")]
+    [InlineData("make-mirror --prefix=", "", "--prefix is empty")]
+    [InlineData("user add dropped:secret --no-password", "", "choose only one")]
+    public async Task A_value_that_would_be_dropped_is_refused(string line, string input, string message)
+    {
+        var (code, _, error) = await InProcess.RunAsync(
+            input, [$"--endpoints={servers.KvUrl}", .. line.Split(' ')]);
+
+        Assert.Equal(128, code);
+        Assert.Contains(message, error, StringComparison.Ordinal);
+        Assert.Empty(await _ctl.RunAsync("get", "dropped"));
+    }
+
+    [Fact]
+    public async Task A_flag_can_be_repeated_with_the_same_value() =>
+        Assert.Empty(await _ctl.RunAsync("get", "dropped", "--prefix", "--prefix", "--limit=1", "--limit=1"));
+
     [Fact]
     public async Task A_range_is_deleted_only_with_its_flag()
     {
@@ -116,6 +144,7 @@ public sealed class SafeDefaultTests(TwoStores servers)
     {
         await RunAsync("put", "old/1", "hello", "world");
         Assert.Equal("hello", await _ctl.RunAsync("get", "old/1", "--raw"));
+        Assert.Equal("hello\n", await RunAsync("get", "old/1", "-w=json", "-w=simple", "--print-value-only"));
         Assert.Equal("1\n", await RunAsync("del", "old/1", "old/2"));
 
         // The command ends at its first endpoint.

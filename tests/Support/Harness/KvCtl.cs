@@ -3,7 +3,7 @@ using System.Diagnostics;
 namespace Harness;
 
 /// <summary>Runs kvctl with time limits that a busy machine does not reach. A test of a limit passes its own
-/// flag, which overrides them.</summary>
+/// flag, which replaces the same one here.</summary>
 internal static class KvCtl
 {
     /// <summary>The program and its limits, for commands such as env that start it.</summary>
@@ -34,5 +34,10 @@ internal static class KvCtl
         Command.Begin(Tools.KvCtl, new Dictionary<string, string>(), WithLimits(arguments));
 
     /// <summary>Adds the limits for another build of kvctl, or for etcdctl.</summary>
-    public static string[] WithLimits(params string[] arguments) => [.. EtcdCtl.Patience, .. arguments];
+    public static string[] WithLimits(params string[] arguments) =>
+    [
+        .. EtcdCtl.Patience.Where(
+            limit => !arguments.Any(argument => argument.Split('=')[0] == limit.Split('=')[0])),
+        .. arguments,
+    ];
 }

@@ -21,6 +21,15 @@ internal static class Differences
         new("a change gets no response in time", "prints `context deadline exceeded`", "adds that the change may have been made"),
         new("`del a b` without `--range`", "deletes the range", "fails, except under the name `etcdctl`"),
         new(
+            "a flag with two different values, except the lists `--endpoints` and `--allow`",
+            "uses the last value",
+            "fails, except under the name `etcdctl`"),
+        new(
+            "a flag that would have no effect, such as `make-mirror --prefix \"\"`, "
+            + "or `-w` in a request of `txn`",
+            "ignores it",
+            "fails, except under the name `etcdctl`"),
+        new(
             "`put k a b`, and other extra arguments",
             "ignores `b`",
             "fails; under the name `etcdctl`, ignores `b` with a warning"),

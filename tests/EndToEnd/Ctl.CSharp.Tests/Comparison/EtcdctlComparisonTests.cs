@@ -220,7 +220,9 @@ public sealed partial class EtcdctlComparisonTests(Servers servers) : IClassFixt
                 line = line.Replace(name, id, StringComparison.Ordinal);
             }
 
-            return KvCtl.WithLimits([$"--endpoints={url}", "-w", format, .. line.Split(' ')]);
+            // A line may have its own format, and kvctl refuses a second one.
+            string[] flag = line.Contains(" -w", StringComparison.Ordinal) ? [] : ["-w", format];
+            return KvCtl.WithLimits([$"--endpoints={url}", .. flag, .. line.Split(' ')]);
         }
 
         /// <summary>Remembers the ids in a response in the simple format.</summary>
