@@ -252,13 +252,17 @@ internal sealed class RoleGrantCommand : CtlCommand
 {
     private readonly Flag<bool> _prefix = Flag.Switch("prefix", "All keys that start with the given key.");
     private readonly Flag<bool> _fromKey = Flag.Switch("from-key", "All keys from the given key onwards.");
+    private readonly Flag<bool> _all = Flag.Switch("all", "All keys. Takes no key.");
 
     public RoleGrantCommand()
-        : base("grant-permission", "Lets a role read or write keys.", "[options] <role name> <read|write|readwrite> <key> [endkey]") => Add(_prefix, _fromKey);
+        : base("grant-permission", "Lets a role read or write keys.", "[options] <role name> <read|write|readwrite> <key> [endkey]") =>
+        Add(_prefix, _fromKey, _all);
 
     public override async Task RunAsync(Invocation run)
     {
-        Invocation.Require(run.Words.Length >= 3, "role grant command requires role name, permission type, and key [endkey] as its argument");
+        Invocation.Require(
+            run.Words.Length >= (run.Get(_all) ? 2 : 3),
+            "role grant command requires role name, permission type, and key [endkey] as its argument");
         var type = run.Words[1].ToUpperInvariant() switch
         {
             "READ" => Permission.Types.Type.Read,
@@ -266,7 +270,8 @@ internal sealed class RoleGrantCommand : CtlCommand
             "READWRITE" => Permission.Types.Type.Readwrite,
             _ => throw new CtlException(ExitCode.BadArguments, $"invalid permission type: {run.Words[1]}"),
         };
-        var (key, end) = RoleReply.Range(run, run.Words[2..], run.Get(_prefix), run.Get(_fromKey));
+        KeyRange.RefuseEmpty(run.Words[2..], $"role grant-permission {run.Words[0]} {run.Words[1]} --all");
+        var (key, end) = RoleReply.Range(run.Words[2..], run.Get(_prefix), run.Get(_fromKey), run.Get(_all));
         using var connection = await run.ConnectAsync();
         var response = await connection.WriteAsync(
             Rpc.RoleGrantPermission,
@@ -279,15 +284,19 @@ internal sealed class RoleRevokeCommand : CtlCommand
 {
     private readonly Flag<bool> _prefix = Flag.Switch("prefix", "All keys that start with the given key.");
     private readonly Flag<bool> _fromKey = Flag.Switch("from-key", "All keys from the given key onwards.");
+    private readonly Flag<bool> _all = Flag.Switch("all", "All keys. Takes no key.");
 
     public RoleRevokeCommand()
-        : base("revoke-permission", "Revokes a permission of a role.", "[options] <role name> <key> [endkey]") => Add(_prefix, _fromKey);
+        : base("revoke-permission", "Revokes a permission of a role.", "[options] <role name> <key> [endkey]") =>
+        Add(_prefix, _fromKey, _all);
 
     public override async Task RunAsync(Invocation run)
     {
-        Invocation.Require(run.Words.Length >= 2, "role revoke-permission command requires role name and key [endkey] as its argument");
-        var (role, name) = (run.Words[0], run.Words[1]);
-        var (key, end) = RoleReply.Range(run, run.Words[1..], run.Get(_prefix), run.Get(_fromKey));
+        Invocation.Require(
+            run.Words.Length >= (run.Get(_all) ? 1 : 2),
+            "role revoke-permission command requires role name and key [endkey] as its argument");
+        var (role, name) = (run.Words[0], run.Words.ElementAtOrDefault(1) ?? "");
+        var (key, end) = RoleReply.Range(run.Words[1..], run.Get(_prefix), run.Get(_fromKey), run.Get(_all));
         using var connection = await run.ConnectAsync();
         var response = await connection.WriteAsync(
             Rpc.RoleRevokePermission,
@@ -329,8 +338,14 @@ internal static class RoleReply
             fields => fields.Field(field, string.Join(' ', names.Select(GoText.Quote))));
 
     /// <exception cref="CtlException">The arguments are invalid.</exception>
-    public static (ByteString Key, ByteString End) Range(Invocation run, string[] words, bool isPrefix, bool isFromKey)
+    public static (ByteString Key, ByteString End) Range(
+        string[] words, bool isPrefix, bool isFromKey, bool isAll)
     {
+        if (isAll)
+        {
+            return KeyRange.All(words.Length > 0 || isPrefix || isFromKey);
+        }
+
         Invocation.Require(!isPrefix || !isFromKey, "--from-key and --prefix flags are mutually exclusive");
         Invocation.Require(words.Length == 1 || !isPrefix, "unexpected endkey argument with --prefix flag");
         Invocation.Require(words.Length == 1 || !isFromKey, "unexpected endkey argument with --from-key flag");

@@ -11,12 +11,13 @@ internal sealed class DeleteCommand : CtlCommand
     private readonly Flag<bool> _prefix = Flag.Switch("prefix", "Delete all keys that start with the given key.");
     private readonly Flag<bool> _fromKey = Flag.Switch("from-key", "Delete all keys from the given key onwards.");
     private readonly Flag<bool> _range = Flag.Switch("range", "Confirm that the keys from the first to the second argument are deleted.");
+    private readonly Flag<bool> _all = Flag.Switch("all", "Delete all keys. Takes no key.");
     private readonly Flag<bool> _previous = Flag.Switch("prev-kv", "Print the deleted keys and values.");
     private readonly Flag<string> _comment = ChangesCommand.CommentFlag();
 
     public DeleteCommand()
         : base("del", "Deletes a key or a range of keys.", "[options] <key> [range_end]") =>
-        Add(_prefix, _fromKey, _range, _previous, _comment);
+        Add(_prefix, _fromKey, _range, _all, _previous, _comment);
 
     /// <summary>Creates the request, also for a transaction.</summary>
     /// <exception cref="CtlException">The arguments are invalid.</exception>
@@ -24,6 +25,13 @@ internal sealed class DeleteCommand : CtlCommand
     {
         var words = run.Words;
         var (isPrefix, isFromKey) = (run.Get(_prefix), run.Get(_fromKey));
+        if (run.Get(_all))
+        {
+            var all = KeyRange.All(words.Length > 0 || isPrefix || isFromKey || run.Get(_range));
+            return new DeleteRangeRequest { Key = all.Key, RangeEnd = all.End, PrevKv = run.Get(_previous) };
+        }
+
+        KeyRange.RefuseEmpty(words, "del --all");
         Invocation.Require(words.Length is 1 or 2, "del command needs one argument as key and an optional argument as range_end");
         Invocation.Require(!isPrefix || !isFromKey, "`--prefix` and `--from-key` cannot be set at the same time, choose one");
         Invocation.Require(words.Length == 1 || (!isPrefix && !isFromKey), "too many arguments, only accept one argument when `--prefix` or `--from-key` is set");

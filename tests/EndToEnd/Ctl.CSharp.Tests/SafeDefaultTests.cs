@@ -65,6 +65,42 @@ public sealed class SafeDefaultTests(TwoStores servers)
     public async Task A_flag_can_be_repeated_with_the_same_value() =>
         Assert.Empty(await _ctl.RunAsync("get", "dropped", "--prefix", "--prefix", "--limit=1", "--limit=1"));
 
+    [Theory]
+    [InlineData("del --prefix ", "")]
+    [InlineData("del --from-key ", "")]
+    [InlineData("del --range unset ", "")]
+    [InlineData("del --all unset", "")]
+    [InlineData("txn", "\ndel \"\" --prefix\n\n\n")]
+    [InlineData("role grant-permission r read --prefix ", "")]
+    [InlineData("role grant-permission r read --from-key ", "")]
+    public async Task An_empty_key_does_not_select_all_keys(string line, string input)
+    {
+        await _ctl.RunAsync("put", "unset", "1");
+
+        var (code, _, error) = await InProcess.RunAsync(
+            input, [$"--endpoints={servers.KvUrl}", .. line.Split(' ')]);
+
+        Assert.Equal(128, code);
+        Assert.Contains("--all", error, StringComparison.Ordinal);
+        Assert.Equal("1\n", await _ctl.RunAsync("del", "unset"));
+    }
+
+    [Fact]
+    public async Task The_flag_all_selects_all_keys()
+    {
+        using var cluster = await TestCluster.StartAsync(1);
+        var ctl = new Cli(cluster.Endpoints);
+        await ctl.RunAsync("put", "a", "1");
+        await ctl.RunAsync("put", "z", "1");
+        await ctl.RunAsync("role", "add", "r");
+
+        Assert.Equal("2\n", await ctl.RunAsync("del", "--all"));
+        await ctl.RunAsync("role", "grant-permission", "r", "read", "--all");
+        Assert.Contains("<open ended>", await ctl.RunAsync("role", "get", "r"), StringComparison.Ordinal);
+        await ctl.RunAsync("role", "revoke-permission", "r", "--all");
+        Assert.Equal("Role r\nKV Read:\nKV Write:\n", await ctl.RunAsync("role", "get", "r"));
+    }
+
     [Fact]
     public async Task A_range_is_deleted_only_with_its_flag()
     {
@@ -146,6 +182,10 @@ public sealed class SafeDefaultTests(TwoStores servers)
         Assert.Equal("hello", await _ctl.RunAsync("get", "old/1", "--raw"));
         Assert.Equal("hello\n", await RunAsync("get", "old/1", "-w=json", "-w=simple", "--print-value-only"));
         Assert.Equal("1\n", await RunAsync("del", "old/1", "old/2"));
+
+        await RunAsync("role", "add", "old");
+        await RunAsync("role", "grant-permission", "old", "read", "", "--prefix");
+        await RunAsync("role", "delete", "old");
 
         // The command ends at its first endpoint.
         await RunAsync($"--endpoints={Remote}", "--auth-jwt-token=secret", "member", "list");

@@ -87,7 +87,7 @@ public abstract class LossTests(FaultyCluster cluster) : IAsyncLifetime
     {
         await cluster.LeaderAsync();
         // Locks of earlier tests would expire in the restored cluster, and raise its revision.
-        await cluster.RunAsync("del", "", "--from-key");
+        await cluster.RunAsync("del", "--all");
         await cluster.SaveAsync();
         using var clients = cluster.Connect(cluster.Endpoints.Split(','));
         await clients.EachAsync(client => client.LockAsync($"restored-{client.Name}"));

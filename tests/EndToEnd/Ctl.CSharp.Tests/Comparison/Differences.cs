@@ -30,6 +30,10 @@ internal static class Differences
             "ignores it",
             "fails, except under the name `etcdctl`"),
         new(
+            "`del` or `role grant-permission` with an empty key, as in `--prefix \"$UNSET\"`",
+            "selects all keys",
+            "fails and names `--all`, except under the name `etcdctl`"),
+        new(
             "`put k a b`, and other extra arguments",
             "ignores `b`",
             "fails; under the name `etcdctl`, ignores `b` with a warning"),

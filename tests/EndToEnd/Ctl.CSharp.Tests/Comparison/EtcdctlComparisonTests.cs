@@ -53,7 +53,7 @@ public sealed partial class EtcdctlComparisonTests(Servers servers) : IClassFixt
         "user grant-role n nobody", "user get nobody", "user revoke-role n r", "role grant-permission r readwrite a b", "role revoke-permission r a",
         "role revoke-permission r a b", "role grant-permission r read k --prefix", "role revoke-permission r k --prefix",
         "role grant-permission r read k --from-key", "role revoke-permission r k --from-key",
-        "role grant-permission r read  --from-key", "role revoke-permission r  --from-key", "user add empty --interactive=false |\n",
+        "role revoke-permission r  --from-key", "user add empty --interactive=false |\n",
         "user delete n", "user delete p", "user delete s", "user delete s", "role delete r", "role delete r",
         "user add root:pw", "auth enable", "get a", "--user=root:bad get a", "--user=root:pw get a", "--user=root --password=pw get a",
         "--user=root:pw auth disable", "--user=root:pw get a", "user delete root", "role delete root",
