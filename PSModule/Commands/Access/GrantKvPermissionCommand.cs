@@ -15,6 +15,11 @@ public sealed class GrantKvPermissionCommand : PermissionCommandBase
     [Parameter(Mandatory = true, Position = 2)]
     public KvAccess Access { get; set; }
 
+    private protected override bool RefusesPatterns => true;
+
+    /// <summary>A script must not hand out a role whose permission was refused as a pattern.</summary>
+    private protected override bool IsPrecondition => true;
+
     private protected override void Change(string role, KeyRange keys)
     {
         if (keys.FolderName is { } name)

@@ -1,11 +1,16 @@
 using System.Management.Automation;
+using System.Text.RegularExpressions;
 using Kv.PowerShell.Client;
+using Kv.PowerShell.Errors;
 
 namespace Kv.PowerShell.Commands;
 
 /// <summary>Base class of the cmdlets that change the permissions of roles.</summary>
 public abstract class PermissionCommandBase : KvConnectedCommandBase
 {
+    private static readonly Regex Wildcard = new("(?<!`)[*?]");
+    private static readonly Regex EscapedWildcard = new("`([*?])");
+
     /// <summary>The names of the roles.</summary>
     [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
     [Alias("Name")]
@@ -41,11 +46,15 @@ public abstract class PermissionCommandBase : KvConnectedCommandBase
 
     private protected override bool FollowsInput => true;
 
+    /// <summary>False for a revocation, which must reach every permission that exists.</summary>
+    private protected virtual bool RefusesPatterns => false;
+
     /// <inheritdoc/>
     protected override void ProcessRecord()
     {
         var keys = Keys();
-        if (keys.IsSingle && KeyAdvice.ForOne(Key) is { } advice)
+        var looksLikeFolder = keys.IsSingle && Key.EndsWith("/", StringComparison.Ordinal);
+        if (looksLikeFolder && KeyAdvice.ForOne(Key) is { } advice)
         {
             WriteWarning(advice);
         }
@@ -62,7 +71,24 @@ public abstract class PermissionCommandBase : KvConnectedCommandBase
             return KeyRange.Interval(From, To);
         }
 
-        var isPrefix = Prefix || KeyRange.EndsInStar(Key);
-        return isPrefix ? KeyRange.UserPrefix(Key) : KeyRange.Single(KeyRange.WithoutEscape(Key));
+        var endsInStar = KeyRange.EndsInStar(Key);
+        var text = endsInStar ? Key.Substring(0, Key.Length - 1) : Key;
+        if (RefusesPatterns && Wildcard.IsMatch(text))
+        {
+            End(
+                KvValueException.InvalidArgument(
+                    $"A permission cannot cover a pattern such as '{Key}'. Nothing was changed. Grant each "
+                    + "prefix separately, such as 'prod/shop/*' and 'test/shop/*'. If the * or ? is part of "
+                    + "the key, write a backtick before it."),
+                Key);
+        }
+
+        var literal = EscapedWildcard.Replace(text, "$1");
+        if (endsInStar)
+        {
+            return KeyRange.Prefix(literal);
+        }
+
+        return Prefix ? KeyRange.UserPrefix(literal, isTyped: false) : KeyRange.Single(literal);
     }
 }

@@ -103,3 +103,20 @@ Describe 'A key with special characters' {
         { Remove-KvKey $pattern -Force } | Should-FailOnce KvArgumentInvalid
     }
 }
+
+Describe 'A permission with a wildcard before its end' {
+    BeforeAll { $null = Connect-SpecCluster; $null = New-KvRole shop }
+
+    It 'is refused for <_>, which ends the script' -ForEach "'*/shop/*'", "'*/shop/' -Prefix", "'a/*/b'", "'shop-?/*'" {
+        $connect = "`$null = Connect-KvCluster $((Get-KvNode spec-n1).ClientUrl)"
+        Invoke-Script "$connect; Grant-KvPermission shop $_ -Access Read; 'continued'" | Should -Be KvArgumentInvalid
+        (Get-KvRole shop).Permission | Should -BeNullOrEmpty
+    }
+
+    It 'is granted with a backtick, and revoked as <_>' -ForEach '`*/shop/*', '*/shop/*' {
+        Grant-KvPermission shop '`*/shop/*' Read
+        (Get-KvRole shop).Permission.From | Should -BeExactly '*/shop/'
+        Revoke-KvPermission shop $_
+        (Get-KvRole shop).Permission | Should -BeNullOrEmpty
+    }
+}
