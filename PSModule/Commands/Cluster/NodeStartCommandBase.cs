@@ -14,10 +14,16 @@ public abstract class NodeStartCommandBase : NodeSelectionCommandBase
     [ValidateNotNullOrEmpty]
     public string? NodePath { get; set; }
 
-    /// <summary>Additional flags for the program.</summary>
+    /// <summary>Additional flags for the program. The node keeps them for its later starts, and a flag
+    /// replaces a kept one of the same name.</summary>
     [Parameter]
     [ValidateNotNull]
     public string[]? ArgumentList { get; set; }
+
+    /// <summary>Discards the flags that the node has kept from earlier starts.</summary>
+    [Parameter]
+    [UnsetTransformation(false)]
+    public SwitchParameter ResetArgumentList { get; set; }
 
     /// <summary>The seconds to wait until the nodes are ready.</summary>
     [Parameter]
@@ -46,6 +52,10 @@ public abstract class NodeStartCommandBase : NodeSelectionCommandBase
     {
         var program = NodeProgram.Find(this, NodePath);
         WriteVerbose($"Using the program {program}.");
-        return new NodeStarter(this, program, ArgumentList ?? [], TimeoutSec) { SkipsRemoved = Selected.Count() > 1 };
+        return new NodeStarter(this, program, ArgumentList ?? [], TimeoutSec)
+        {
+            SkipsRemoved = Selected.Count() > 1,
+            ResetsArguments = ResetArgumentList,
+        };
     }
 }

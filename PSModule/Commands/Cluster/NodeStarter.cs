@@ -20,6 +20,9 @@ internal sealed class NodeStarter(KvCommandBase command, string program, IReadOn
     /// <summary>Skips nodes that are no longer members. A node that is selected alone may have been added again.</summary>
     public bool SkipsRemoved { get; init; }
 
+    /// <summary>Discards the flags of earlier starts.</summary>
+    public bool ResetsArguments { get; init; }
+
     /// <summary>Starts the stopped nodes and reports failures. Returns the nodes to wait for.</summary>
     public List<StartedNode> Start(IEnumerable<KvNode> nodes)
     {
@@ -69,12 +72,6 @@ internal sealed class NodeStarter(KvCommandBase command, string program, IReadOn
     /// <summary>Starts one process. Returns null if there is nothing to wait for.</summary>
     private StartedNode? Launch(KvNode node)
     {
-        if (node.State == KvNodeState.Running)
-        {
-            command.WriteVerbose(FormattableString.Invariant($"{node.Name} is already running as process {node.Pid}."));
-            return null;
-        }
-
         if (Skip(node))
         {
             return null;
@@ -82,23 +79,32 @@ internal sealed class NodeStarter(KvCommandBase command, string program, IReadOn
 
         try
         {
+            var kept = ResetsArguments ? new([]) : NodeArguments.Read(node);
+            var flags = kept.With(new(extraArguments));
+            if (node.State == KvNodeState.Running)
+            {
+                RequireSame(node, flags);
+                return null;
+            }
+
             LocalCluster.ClearState(node);
             var log = new NodeLog(node.LogPath);
-            var arguments = NodeSettings.Combine(node.Arguments, extraArguments);
+            var arguments = NodeSettings.Combine(node.Arguments, flags.Words);
             var record = NodeProcess.Start(program, arguments, node.LogPath, node.ClusterPath);
             try
             {
                 record.Write(LocalCluster.RecordPath(node));
+                flags.Save(node);
             }
             catch
             {
-                // Without its record, no cmdlet could find this process.
+                // Without these files, no cmdlet could find this process, or restart it with its flags.
                 NodeProcess.Kill(record);
                 throw;
             }
 
             command.WriteVerbose(FormattableString.Invariant($"{node.Name} started as process {record.Pid}, log {node.LogPath}."));
-            return new StartedNode(node, record, log);
+            return new StartedNode(node, record, log, kept);
         }
         catch (KvException failure)
         {
@@ -111,6 +117,25 @@ internal sealed class NodeStarter(KvCommandBase command, string program, IReadOn
         }
 
         return null;
+    }
+
+    /// <exception cref="KvNodeException">The running node has other flags.</exception>
+    private void RequireSame(KvNode node, NodeArguments wanted)
+    {
+        if (!wanted.IsSameAs(NodeArguments.Read(node)))
+        {
+            throw new KvNodeException(
+                KvErrorId.NodeRunning,
+                ErrorCategory.ResourceBusy,
+                $"The node {node.Name} is already running with other flags. To apply the new ones, use "
+                + "Restart-KvNode.")
+            {
+                EndsCommand = true,
+            };
+        }
+
+        command.WriteVerbose(
+            FormattableString.Invariant($"{node.Name} is already running as process {node.Pid}."));
     }
 
     /// <summary>True if the node is ready, or has failed and this was reported.</summary>
@@ -128,6 +153,8 @@ internal sealed class NodeStarter(KvCommandBase command, string program, IReadOn
 
         if (!isAlive)
         {
+            // A mistyped flag must not also fail the next start.
+            started.Kept.Save(started.Node);
             if (!Skip(ClusterStore.Refresh(started.Node)))
             {
                 Fail(started, KvErrorId.NodeExited, ErrorCategory.InvalidResult, "exited before it was ready");
@@ -161,12 +188,17 @@ internal sealed class NodeStarter(KvCommandBase command, string program, IReadOn
     {
         started.HasFailed = true;
         var tail = started.Log.Tail;
-        var message = $"The node {started.Node.Name} {what}. Its log ({started.Node.LogPath}) ends with:"
+        var names = string.Join(", ", started.Kept.Names);
+        var kept = names.Length == 0
+            ? string.Empty
+            : $" It has kept {names} from an earlier start; -ResetArgumentList discards these flags.";
+        var message = $"The node {started.Node.Name} {what}.{kept} "
+            + $"Its log ({started.Node.LogPath}) ends with:"
             + Environment.NewLine + (tail.Length > 0 ? tail : "(nothing)");
         command.Report(new KvNodeException(errorId, category, message) { LogTail = tail }, started.Node);
     }
 
-    internal sealed record StartedNode(KvNode Node, NodeRecord Record, NodeLog Log)
+    internal sealed record StartedNode(KvNode Node, NodeRecord Record, NodeLog Log, NodeArguments Kept)
     {
         public bool HasFailed { get; set; }
     }

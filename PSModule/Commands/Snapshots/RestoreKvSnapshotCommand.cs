@@ -22,6 +22,7 @@ public sealed class RestoreKvSnapshotCommand : NodeProgramCommandBase
     private const string ByDirectory = "DataDirectory";
     private const string BackupByNode = "BackupToNode";
     private const string BackupByDirectory = "BackupToDirectory";
+    private const string BackupFlag = "backup-to";
 
     /// <summary>The flags that identify a node and its cluster.</summary>
     private static readonly string[] Kept =
@@ -183,7 +184,8 @@ public sealed class RestoreKvSnapshotCommand : NodeProgramCommandBase
                 $"The node {node.Name} uses discovery, which does not work for a restored cluster.");
         }
 
-        if (BackupTo is null && Argument(node, "--backup-to") is { } used
+        var kept = NodeArguments.Read(node);
+        if (BackupTo is null && (kept.ValueOf(BackupFlag) ?? Argument(node, "--" + BackupFlag)) is { } used
             && (HasData(node.DataDirectory) || (From is not null && used == BackupAddress(From))))
         {
             throw new KvNodeException(
@@ -202,7 +204,7 @@ public sealed class RestoreKvSnapshotCommand : NodeProgramCommandBase
             var members = cluster.MembersAfterRestore(_nodes);
             var report = Restore(
                 node.DataDirectory,
-                [.. NodeArguments(node), "--initial-cluster", members, .. SharedTime(node, members)]);
+                [.. IdentityFlags(node), "--initial-cluster", members, .. SharedTime(node, members)]);
             LocalCluster.ClearState(node);
             if (previous is not null && NodeLog.ClusterIdIn(report) is { } next && next != previous)
             {
@@ -213,6 +215,7 @@ public sealed class RestoreKvSnapshotCommand : NodeProgramCommandBase
             if (BackupTo is not null)
             {
                 cluster.ChangeBackup(BackupAddress(BackupTo));
+                kept.Without(BackupFlag).Save(node);
             }
 
             if (PassThru)
@@ -232,7 +235,7 @@ public sealed class RestoreKvSnapshotCommand : NodeProgramCommandBase
             : [];
     }
 
-    private static IEnumerable<string> NodeArguments(KvNode node) =>
+    private static IEnumerable<string> IdentityFlags(KvNode node) =>
         Kept.SelectMany(flag => Argument(node, flag) is { } value ? new[] { flag, value } : []);
 
     /// <summary>Returns the value of a node's flag, or null if it is not set.</summary>

@@ -100,6 +100,7 @@ internal sealed class LocalCluster(string folder, ClusterFile file)
         }
 
         File.Delete(node.LogPath);
+        NodeArguments.Delete(node);
         ClearState(node);
         Forget(node);
     }
