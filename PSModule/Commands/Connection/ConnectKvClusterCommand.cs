@@ -271,12 +271,44 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
         }
         catch (KvException failure)
         {
-            End(failure, Wanted().ToArray());
+            End(ExplainUnknownName(failure), Wanted().ToArray());
         }
         finally
         {
             client?.Dispose();
         }
+    }
+
+    /// <summary>A single word that names no cluster is tried as a host. If that fails, the word is more
+    /// likely a mistyped name.</summary>
+    private KvException ExplainUnknownName(KvException failure)
+    {
+        var isHostFailure = failure.ErrorId is KvErrorId.LoginNotProtected or KvErrorId.EndpointUnavailable;
+        if (!isHostFailure || _target.Profile is not null || _given.Count != 1)
+        {
+            return failure;
+        }
+
+        var name = _given[0];
+        var isHost = name.Contains(".") || name.Equals("localhost", StringComparison.OrdinalIgnoreCase);
+        if (isHost || !ClusterProfile.IsName(name))
+        {
+            return failure;
+        }
+
+        var known = string.Join(", ", EndOnFailure(name, () => KnownClusters.Names(Session)));
+        var choice = known.Length == 0
+            ? "Add its profile with Import-KvProfile."
+            : $"Known clusters: {known}.";
+        var asHost = failure.ErrorId is KvErrorId.LoginNotProtected
+            ? $"To log in at a host of that name, write https://{name}:2379."
+            : $"The name was also tried as a host. {failure.Message}";
+        var message = $"No cluster has the name '{name}'. {choice} {asHost}";
+        return new KvConnectionException(failure.ErrorId, failure.Category, message, failure)
+        {
+            Code = failure.Code,
+            RecommendedAction = failure.RecommendedAction,
+        };
     }
 
     /// <summary>An installed or imported cluster has a profile. A connection and its status pass on

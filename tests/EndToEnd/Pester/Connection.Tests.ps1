@@ -117,3 +117,18 @@ Describe 'Connect-KvCluster -WaitSec' -Tag Extended {
         Receive-SpecJob $job 4> $null | Should -BeExactly $url
     }
 }
+
+Describe 'A mistyped cluster name' {
+    It 'is reported instead of the unencrypted password' {
+        $credential = [pscredential]::new('anna', (ConvertTo-SecureString secret -AsPlainText -Force))
+        $failure = { Connect-KvCluster sepc -Credential $credential } | Should -Throw -PassThru
+        "$failure" | Should -BeLike "No cluster has the name 'sepc'. Known clusters: *spec*"
+        "$failure" | Should -Not -BeLike '*unencrypted*'
+    }
+
+    It 'is reported without a login' {
+        # The proxy refuses the connection, so the name is never resolved.
+        { Connect-KvCluster sepc -Proxy "http://127.0.0.1:$(New-ClosedPort)" } |
+            Should -Throw "No cluster has the name 'sepc'. *tried as a host*" -ErrorId 'KvEndpointUnavailable,*'
+    }
+}
