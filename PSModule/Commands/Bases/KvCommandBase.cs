@@ -35,6 +35,10 @@ public abstract class KvCommandBase : PSCmdlet, IDisposable
     /// caller passes -ErrorAction.</summary>
     private protected virtual bool IsWrite => false;
 
+    /// <summary>For a cmdlet that removes things: the error for a thing that is already absent, which does
+    /// not end the script.</summary>
+    private protected virtual string? AbsenceErrorId => null;
+
     /// <summary>True if the cmdlet reads things that may not exist. Scripts take its missing output for a
     /// missing thing.</summary>
     private protected virtual bool IsLookup => false;
@@ -210,7 +214,8 @@ public abstract class KvCommandBase : PSCmdlet, IDisposable
     /// <summary>Writes the error of one item. Ends the command if no other item can succeed.</summary>
     internal void Report(KvException failure, object? target)
     {
-        var isFailedWrite = IsWrite && !failure.IsExpected && !ToleratesErrors;
+        var isExpected = failure.IsExpected || failure.ErrorId == AbsenceErrorId;
+        var isFailedWrite = IsWrite && !isExpected && !ToleratesErrors;
         if (failure.EndsCommand || isFailedWrite || EndsScript(failure))
         {
             End(failure, target);

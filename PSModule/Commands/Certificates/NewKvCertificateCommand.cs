@@ -64,6 +64,8 @@ public sealed class NewKvCertificateCommand : NodeProgramCommandBase
     [UnsetTransformation(false)]
     public SwitchParameter Force { get; set; }
 
+    private protected override bool IsWrite => true;
+
     /// <inheritdoc/>
     protected override void ProcessRecord()
     {

@@ -32,6 +32,8 @@ public sealed class AddKvClusterNodeCommand : LocalClusterCommandBase
     [ValidateRange(1, Duration.WaitSecondsMax)]
     public int TimeoutSec { get; set; } = 30;
 
+    private protected override bool IsWrite => true;
+
     private protected override void Act(LocalCluster cluster) =>
         TryFiles(cluster.Folder, KvErrorId.ClusterFileFailed, () => AddNode(cluster));
 

@@ -74,6 +74,8 @@ public sealed class NewKvClusterCommand : NodeProgramCommandBase
     [ValidateNotNullOrEmpty]
     public string? DataDirectory { get; set; }
 
+    private protected override bool IsWrite => true;
+
     /// <inheritdoc/>
     protected override void ProcessRecord()
     {

@@ -25,6 +25,10 @@ public sealed class RemoveKvNodeCommand : NodeSelectionCommandBase
     [ValidateRange(1, Duration.WaitSecondsMax)]
     public int TimeoutSec { get; set; } = 30;
 
+    private protected override bool IsWrite => true;
+
+    private protected override string AbsenceErrorId => KvErrorId.NodeNotFound;
+
     /// <inheritdoc/>
     protected override void EndProcessing()
     {

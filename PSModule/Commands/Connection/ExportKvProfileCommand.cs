@@ -22,6 +22,8 @@ public sealed class ExportKvProfileCommand : KvClusterCommandBase
     [UnsetTransformation(false)]
     public SwitchParameter Force { get; set; }
 
+    private protected override bool IsWrite => true;
+
     private protected override void Act() => TryFiles(Path, KvErrorId.FileFailed, () =>
     {
         var path = FullPath(ClusterProfile.IsPath(Path) ? Path : Path + ClusterProfile.Extension);

@@ -30,6 +30,8 @@ public sealed class ImportKvProfileCommand : KvCommandBase
     [UnsetTransformation(false)]
     public SwitchParameter Force { get; set; }
 
+    private protected override bool IsWrite => true;
+
     /// <inheritdoc/>
     protected override void ProcessRecord() => TryFiles(Path, KvErrorId.FileFailed, () =>
     {

@@ -26,6 +26,8 @@ public sealed class GetKvLogCommand : MachineCommandBase
     [TimeTransformation]
     public DateTime? Since { get; set; }
 
+    private protected override bool IsWrite => false;
+
     private protected override bool IsReadOnly => true;
 
     private protected override object? Run(Fleet fleet, Inspection inspection)

@@ -56,6 +56,8 @@ public abstract class MachineCommandBase : KvCommandBase, IConsole
     [ValidateNotNull]
     public SecureString? SudoPassword { get; set; }
 
+    private protected override bool IsWrite => true;
+
     CancellationToken IConsole.Stop => Stop;
 
     /// <summary>True for a command that neither locks nor inspects machines, and continues without those that

@@ -43,6 +43,8 @@ public sealed class NewKvClusterConfigCommand : RegistryCommandBase
     [ValidateNotNullOrEmpty]
     public string Path { get; set; } = ".";
 
+    private protected override bool IsWrite => true;
+
     /// <inheritdoc/>
     protected override void ProcessRecord() => _names.AddRange(Name!);
 

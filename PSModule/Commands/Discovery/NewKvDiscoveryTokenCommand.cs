@@ -23,6 +23,8 @@ public sealed class NewKvDiscoveryTokenCommand : RegistryCommandBase
     [ValidateNotNullOrEmpty]
     public string? Registry { get; set; }
 
+    private protected override bool IsWrite => true;
+
     /// <inheritdoc/>
     protected override void ProcessRecord() => Try(Registry, () =>
     {

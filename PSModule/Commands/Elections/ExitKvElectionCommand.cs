@@ -14,6 +14,10 @@ public sealed class ExitKvElectionCommand : KvConnectedCommandBase
     [ValidateNotNull]
     public KvCandidacy[] InputObject { get; set; } = [];
 
+    private protected override bool IsWrite => true;
+
+    private protected override string AbsenceErrorId => KvErrorId.LeaseLost;
+
     private protected override bool FollowsInput => true;
 
     /// <inheritdoc/>

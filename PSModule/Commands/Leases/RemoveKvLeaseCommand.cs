@@ -1,5 +1,6 @@
 using System.Management.Automation;
 using Kv.PowerShell.Client;
+using Kv.PowerShell.Errors;
 
 namespace Kv.PowerShell.Commands;
 
@@ -8,6 +9,10 @@ namespace Kv.PowerShell.Commands;
 [OutputType(typeof(void))]
 public sealed class RemoveKvLeaseCommand : LeaseSelectionCommandBase
 {
+    private protected override bool IsWrite => true;
+
+    private protected override string AbsenceErrorId => KvErrorId.LeaseNotFound;
+
     private protected override void Change(long id)
     {
         if (ShouldProcess(Target(id), "Remove with the keys attached to it"))

@@ -48,6 +48,10 @@ public sealed class UnlockKvResourceCommand : KvConnectedCommandBase
     [ValidateNotNullOrEmpty]
     public string? Owner { get; set; }
 
+    private protected override bool IsWrite => true;
+
+    private protected override string AbsenceErrorId => KvErrorId.LeaseLost;
+
     private protected override bool FollowsInput => true;
 
     /// <inheritdoc/>

@@ -44,6 +44,8 @@ public sealed class InstallKvServiceCommand : ServiceCommandBase
     [Parameter]
     public SwitchParameter PassThru { get; set; }
 
+    private protected override bool IsWrite => true;
+
     /// <inheritdoc/>
     protected override void ProcessRecord() => TryFiles(ServiceName, KvErrorId.ServiceFailed, () =>
     {

@@ -129,6 +129,8 @@ public sealed class RestoreKvSnapshotCommand : NodeProgramCommandBase
     [Parameter(ParameterSetName = BackupByNode)]
     public SwitchParameter PassThru { get; set; }
 
+    private protected override bool IsWrite => true;
+
     private string Source => From ?? Path;
 
     private bool HasBump => MyInvocation.BoundParameters.ContainsKey(nameof(BumpRevision));

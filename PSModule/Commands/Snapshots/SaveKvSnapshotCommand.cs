@@ -23,6 +23,8 @@ public sealed class SaveKvSnapshotCommand : KvReadCommandBase
     [UnsetTransformation(false)]
     public SwitchParameter Force { get; set; }
 
+    private protected override bool IsWrite => true;
+
     private protected override void Read()
     {
         var path = FullPath(Path);

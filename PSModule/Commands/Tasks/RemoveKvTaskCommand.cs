@@ -1,4 +1,5 @@
 using System.Management.Automation;
+using Kv.PowerShell.Errors;
 
 namespace Kv.PowerShell.Commands;
 
@@ -14,6 +15,10 @@ public sealed class RemoveKvTaskCommand : TaskCommandBase
     [ArgumentCompleter(typeof(KvTaskCompleter))]
     [NameTransformation]
     public string[] Name { get; set; } = [];
+
+    private protected override bool IsWrite => true;
+
+    private protected override string AbsenceErrorId => KvErrorId.TaskNotFound;
 
     private protected override bool FollowsInput => true;
 

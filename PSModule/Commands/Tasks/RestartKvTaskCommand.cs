@@ -19,6 +19,8 @@ public sealed class RestartKvTaskCommand : TaskCommandBase
     [TimeTransformation]
     public DateTime? Occurrence { get; set; }
 
+    private protected override bool IsWrite => true;
+
     private protected override bool FollowsInput => true;
 
     /// <inheritdoc/>

@@ -51,6 +51,8 @@ public sealed class InvokeKvTransactionCommand : KvConnectedCommandBase, ICommen
     [ValidateLength(0, ChangeCommandBase.CommentLengthMax)]
     public string? Comment { get; set; }
 
+    private protected override bool IsWrite => true;
+
     private ValueForm Form => AsJson ? ValueForm.Json : AsByteStream ? ValueForm.Bytes : ValueForm.Text;
 
     private protected override bool FollowsInput => true;

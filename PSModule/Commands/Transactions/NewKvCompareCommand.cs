@@ -76,6 +76,9 @@ public sealed class NewKvCompareCommand : KvCommandBase
     [ValidateNotNull]
     public KvRow? Unchanged { get; set; }
 
+    /// <summary>A transaction must not run without a comparison that has failed here.</summary>
+    private protected override bool IsWrite => true;
+
     /// <inheritdoc/>
     protected override void ProcessRecord()
     {

@@ -44,6 +44,9 @@ public sealed class NewKvOperationCommand : KvCommandBase
     [Parameter]
     public SwitchParameter AsJson { get; set; }
 
+    /// <summary>A transaction must not run without an operation that has failed here.</summary>
+    private protected override bool IsWrite => true;
+
     /// <inheritdoc/>
     protected override void ProcessRecord()
     {

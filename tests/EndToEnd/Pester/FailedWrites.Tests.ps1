@@ -1,0 +1,50 @@
+# Tests that a failed write ends the script, for the cmdlets that write files, transactions, leases and tasks.
+
+BeforeAll {
+    . "$PSScriptRoot/common.ps1"
+    $null = Connect-SpecCluster
+    Set-Content $TestDrive/taken.kvprofile 'not a profile'
+
+    # Returns "continued" if the next statement has run, and then the ids of the errors.
+    function Invoke-Statement([string] $Statement) {
+        $setup = "`$null = Connect-KvCluster $((Get-KvNode spec-n1).ClientUrl); `$ConfirmPreference = 'None'"
+        Invoke-Script "$setup; `$taken = '$TestDrive/taken.kvprofile'; $Statement; 'continued'"
+    }
+}
+
+Describe 'A failed write' {
+    It 'ends the script, unless it has -ErrorAction: <_>' -ForEach @(
+        'Invoke-KvTransaction (New-KvOperation Put a 1 -LeaseId 77)'
+        'New-KvOperation Put a $null'
+        'New-KvCompare a -Value $null'
+        'Save-KvSnapshot $taken'
+        'Restore-KvSnapshot $taken -DataDirectory "$taken.kv"'
+        'Export-KvProfile $taken'
+        'Import-KvProfile $taken'
+        'New-KvCertificate "$taken/ca.crt" -Authority'
+        'New-KvClusterConfig -Name a -Discovery http://127.0.0.1:1/token -Path "$taken/files"'
+        'New-KvCluster spec'
+        'Restart-KvTask missing'
+        'Remove-KvTask "not/a name"'
+    ) {
+        $ended = @(Invoke-Statement $_)
+        $ended | Should -HaveCount 1
+        $ended[0] | Should -BeLike 'Kv*'
+        Invoke-Statement "$_ -ErrorAction Continue" | Should -Be continued, $ended[0]
+    }
+
+    It 'does not end the script if the thing to remove is absent: <Statement>' -ForEach @(
+        @{ Statement = 'Remove-KvLease 77'; ErrorId = 'KvLeaseNotFound' }
+        @{ Statement = 'Remove-KvTask missing'; ErrorId = 'KvTaskNotFound' }
+        @{ Statement = 'Remove-KvCluster missing'; ErrorId = 'KvNodeNotFound' }
+        @{ Statement = 'Remove-KvNode missing'; ErrorId = 'KvNodeNotFound' }
+        @{ Statement = 'Unlock-KvResource -LockKey missing/1'; ErrorId = 'KvLeaseLost' }
+    ) {
+        Invoke-Statement $Statement | Should -Be continued, $ErrorId
+    }
+
+    It 'is not a transaction whose condition is false' {
+        Invoke-Statement '(Invoke-KvTransaction -If (New-KvCompare a -Exists) (New-KvOperation Remove a)).Succeeded' |
+            Should -Be $false, continued
+    }
+}
