@@ -100,6 +100,11 @@ public sealed class InvokeKvTransactionCommand : KvConnectedCommandBase, ICommen
 
     private void Invoke(KvCompare[] guards, KvOperation[] then, KvOperation[] otherwise)
     {
+        if (AsJson && AsByteStream)
+        {
+            throw KvValueException.Conflict("-AsJson and -AsByteStream cannot be used together.");
+        }
+
         UseOriginOf([then, otherwise]);
         foreach (var removal in then.Concat(otherwise).Where(static o => o.Type == KvOperationType.Remove))
         {

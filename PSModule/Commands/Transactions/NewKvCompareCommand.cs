@@ -85,6 +85,17 @@ public sealed class NewKvCompareCommand : KvCommandBase
         var keys = Keys();
         Try(Key, () =>
         {
+            var hasOperand = ParameterSetName is not ("Exists" or "Absent" or "Unchanged");
+            if (!hasOperand && Operator != KvCompareOperator.Equal)
+            {
+                throw KvValueException.Conflict($"-Operator cannot be used with -{ParameterSetName}.");
+            }
+
+            if (Unchanged is not null && Prefix)
+            {
+                throw KvValueException.Conflict("-Prefix cannot be used with -Unchanged.");
+            }
+
             WriteObject(ParameterSetName switch
             {
                 "Version" => new KvCompare(keys, "Version", Operator, Version),

@@ -48,6 +48,22 @@ public sealed class NewKvOperationCommand : KvCommandBase
     private protected override bool IsWrite => true;
 
     /// <inheritdoc/>
+    protected override void BeginProcessing()
+    {
+        // Piped keys are not bound yet. Their values and leases are not arguments of the user.
+        string[] ofPut = [nameof(Value), nameof(LeaseId), nameof(AsJson)];
+        var unused = Array.Find(ofPut, MyInvocation.BoundParameters.ContainsKey);
+        if (Type != KvOperationType.Put && unused is not null)
+        {
+            End(
+                KvValueException.Conflict(
+                    $"-{unused} is only for Put. For a condition, pass New-KvCompare to -If of the "
+                    + "transaction."),
+                Key);
+        }
+    }
+
+    /// <inheritdoc/>
     protected override void ProcessRecord()
     {
         var isPut = Type == KvOperationType.Put;

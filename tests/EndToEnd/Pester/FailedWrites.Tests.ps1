@@ -48,3 +48,20 @@ Describe 'A failed write' {
             Should -Be $false, continued
     }
 }
+
+Describe 'An argument that would have no effect' {
+    It 'is refused: <_>' -ForEach @(
+        'New-KvOperation Remove a old'
+        'New-KvOperation Remove a -LeaseId 77'
+        'New-KvOperation Get a -AsJson'
+        'New-KvCompare a -Exists -Operator NotEqual'
+        'Set-KvKey a 1 -PassThru | New-KvCompare -Prefix'
+        'Invoke-KvTransaction (New-KvOperation Get a) -AsJson -AsByteStream'
+    ) {
+        Invoke-Statement $_ | Should -Be KvParameterConflict
+    }
+
+    It 'is not the value of a piped key' {
+        Set-KvKey piped 1 -PassThru | New-KvOperation Remove | Should -HaveCount 1
+    }
+}
