@@ -19,6 +19,8 @@ public abstract class KvCommandBase : PSCmdlet, IDisposable
 
     private readonly CancellationTokenSource _stop = new();
 
+    private protected KvCommandBase() => BindingErrors.Observe();
+
     /// <summary>Canceled when the user stops the command and when the command ends.</summary>
     internal CancellationToken Stop => _stop.Token;
 
@@ -32,7 +34,7 @@ public abstract class KvCommandBase : PSCmdlet, IDisposable
     private protected virtual bool IsPrecondition => IsWrite;
 
     /// <summary>True if the cmdlet writes keys or files. Each of its errors ends the script, unless the
-    /// caller passes -ErrorAction.</summary>
+    /// caller passes -ErrorAction. <see cref="Writes"/> reads it without any arguments or session.</summary>
     private protected virtual bool IsWrite => false;
 
     /// <summary>For a cmdlet that removes things: the error for a thing that is already absent, which does
@@ -50,6 +52,13 @@ public abstract class KvCommandBase : PSCmdlet, IDisposable
             || (GetVariableValue("PSCmdlet") is PSCmdlet function
                 && function.MyInvocation.BoundParameters.TryGetValue("ErrorAction", out action)))
         && action is not ActionPreference.Stop;
+
+    /// <summary>True if the cmdlet of this class writes keys or files.</summary>
+    internal static bool Writes(Type cmdlet)
+    {
+        using var command = (KvCommandBase)Activator.CreateInstance(cmdlet);
+        return command.IsWrite;
+    }
 
     /// <inheritdoc/>
     public void Dispose()

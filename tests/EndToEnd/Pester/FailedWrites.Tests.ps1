@@ -65,3 +65,31 @@ Describe 'An argument that would have no effect' {
         Set-KvKey piped 1 -PassThru | New-KvOperation Remove | Should -HaveCount 1
     }
 }
+
+Describe 'An argument that PowerShell refuses' {
+    It 'ends the script for a write: <_>' -ForEach @(
+        'Save-KvSnapshot $unset'
+        'Save-KvSnapshot -Path ""'
+        'Save-KvSnapshot $taken -Mistyped'
+        'Save-KvSnapshot $taken surplus'
+        'Save-KvSnapshot $taken -Connection unknown'
+        'Remove-KvLease -LeaseId nonsense'
+        'New-KvCompare a -Exists -Absent'
+        'Update-KvKey a'
+        'function Save { Save-KvSnapshot $unset }; 1, 2 | ForEach-Object { Save }'
+        'Invoke-KvTransaction @(New-KvOperation Put $unset 1; New-KvOperation Put b 1)'
+    ) {
+        $ended = @(Invoke-Statement $_)
+        $ended | Should -HaveCount 1
+        $ended | Should -Not -Contain continued
+    }
+
+    It 'can be caught' {
+        Invoke-Statement 'try { Save-KvSnapshot $unset } catch [Management.Automation.ParameterBindingException] { "caught" }' |
+            Should -Be caught, continued
+    }
+
+    It 'ends only the statement for <_>' -ForEach 'Get-KvMember -Mistyped', 'Get-Date -Mistyped' {
+        Invoke-Statement $_ | Should -Be continued, NamedParameterNotFound
+    }
+}
