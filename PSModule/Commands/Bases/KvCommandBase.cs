@@ -19,6 +19,9 @@ public abstract class KvCommandBase : PSCmdlet, IDisposable
 
     private readonly CancellationTokenSource _stop = new();
 
+    /// <summary>The caller's preference, if <see cref="BeginProcessing"/> has replaced it.</summary>
+    private ActionPreference? _errorAction;
+
     private protected KvCommandBase() => BindingErrors.Observe();
 
     /// <summary>Canceled when the user stops the command and when the command ends.</summary>
@@ -75,6 +78,17 @@ public abstract class KvCommandBase : PSCmdlet, IDisposable
         if (disposing)
         {
             _stop.Cancel();
+        }
+    }
+
+    /// <summary>Makes a piped item that PowerShell cannot bind end a write. PowerShell reports such an item
+    /// itself, and would skip it.</summary>
+    protected override void BeginProcessing()
+    {
+        if (IsWrite && MyInvocation.ExpectingInput && !ToleratesErrors)
+        {
+            _errorAction = Engine.ErrorActionOf(this);
+            Engine.StopAtErrors(this);
         }
     }
 
@@ -230,7 +244,15 @@ public abstract class KvCommandBase : PSCmdlet, IDisposable
             End(failure, target);
         }
 
+        if (_errorAction is not { } preference)
+        {
+            WriteError(failure.ToErrorRecord(target));
+            return;
+        }
+
+        Engine.SetErrorAction(this, preference);
         WriteError(failure.ToErrorRecord(target));
+        Engine.StopAtErrors(this);
     }
 
     /// <summary>True if the failure ends the script whatever -ErrorAction says. Scripts pass -ErrorAction to

@@ -25,7 +25,11 @@ public abstract class RolloutCommandBase : MachineCommandBase
     public IDictionary? Setting { get; set; }
 
     /// <inheritdoc/>
-    protected override void BeginProcessing() => Try(Name, () => SettingChanges.Read(Setting));
+    protected override void BeginProcessing()
+    {
+        base.BeginProcessing();
+        Try(Name, () => SettingChanges.Read(Setting));
+    }
 
     /// <summary>Finds the programs at the first use, because some commands need none.</summary>
     private protected ProgramSource Programs() => _programs ??= NodePath is null

@@ -50,6 +50,8 @@ public sealed class NewKvOperationCommand : KvCommandBase
     /// <inheritdoc/>
     protected override void BeginProcessing()
     {
+        base.BeginProcessing();
+
         // Piped keys are not bound yet. Their values and leases are not arguments of the user.
         string[] ofPut = [nameof(Value), nameof(LeaseId), nameof(AsJson)];
         var unused = Array.Find(ofPut, MyInvocation.BoundParameters.ContainsKey);

@@ -40,8 +40,13 @@ internal static class Engine
 
     /// <summary>Treats the command's next error as with -ErrorAction Stop. A throw statement is no
     /// substitute, because $ErrorActionPreference can suppress it.</summary>
-    public static void StopAtErrors(Cmdlet command) =>
-        ErrorAction.Write(command.CommandRuntime, ActionPreference.Stop);
+    public static void StopAtErrors(Cmdlet command) => SetErrorAction(command, ActionPreference.Stop);
+
+    public static ActionPreference ErrorActionOf(Cmdlet command) =>
+        (ActionPreference)ErrorAction.Read(command.CommandRuntime)!;
+
+    public static void SetErrorAction(Cmdlet command, ActionPreference action) =>
+        ErrorAction.Write(command.CommandRuntime, action);
 
     /// <summary>Returns null for an idle runspace. The public RunspaceAvailability is wrong after a nested
     /// invocation.</summary>

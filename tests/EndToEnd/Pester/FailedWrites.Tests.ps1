@@ -84,6 +84,16 @@ Describe 'An argument that PowerShell refuses' {
         $ended | Should -Not -Contain continued
     }
 
+    It 'ends the script for a piped item, unless the write has -ErrorAction' {
+        $write = '[pscustomobject] @{ Key = ""; Value = 1 } | New-KvOperation Put'
+        Invoke-Statement $write | Should -Be ParameterArgumentValidationError
+        Invoke-Statement "$write -ErrorAction Continue" | Should -Be continued, ParameterArgumentValidationError
+    }
+
+    It 'is not a piped name of something that is absent' {
+        Invoke-Statement "'missing', 'absent' | Remove-KvCluster" | Should -Be continued, KvNodeNotFound, KvNodeNotFound
+    }
+
     It 'can be caught' {
         Invoke-Statement 'try { Save-KvSnapshot $unset } catch [Management.Automation.ParameterBindingException] { "caught" }' |
             Should -Be caught, continued
