@@ -15,6 +15,10 @@ internal sealed record ItemPath(
     public const string ProviderName = "KvStore";
     public const string Qualifier = $@"Kv\{ProviderName}::";
 
+    /// <summary>True for one of Kv's own keys that a read of many keys has returned, which commands that
+    /// write leave out. Its path has .own before .key.</summary>
+    public bool IsLeftOut { get; init; }
+
     public bool IsRoot => Names.Length == PrefixLength;
 
     public string Name => KvPath.FromKey(Key).Last();
@@ -57,7 +61,10 @@ internal sealed record ItemPath(
         var resolved = KvPath.Resolve(below) ?? throw new PSArgumentException(
             $"The path '{Printable.Text(KvPath.Join(below))}' leads outside the drive.");
         var (isFolderOnly, isKeyOnly) = (KvPath.EndsWithSlash(path), head.Last() == "key");
-        return new(head[0], prefix.Length, [.. prefix, .. resolved], isFolderOnly, isKeyOnly);
+        return new(head[0], prefix.Length, [.. prefix, .. resolved], isFolderOnly, isKeyOnly)
+        {
+            IsLeftOut = head.Contains("own"),
+        };
     }
 
     /// <summary>Returns the path of another key on the same drive.</summary>
@@ -66,6 +73,6 @@ internal sealed record ItemPath(
     public ItemPath Child(params string[] names) => new(Token, PrefixLength, [.. Names, .. names]);
 
     public override string ToString() =>
-        KvPath.Join([$"{Token}.{PrefixLength}{(IsKeyOnly ? ".key" : "")}", .. Names])
+        KvPath.Join([$"{Token}.{PrefixLength}{(IsLeftOut ? ".own" : "")}{(IsKeyOnly ? ".key" : "")}", .. Names])
         + (IsFolderOnly ? "/" : "");
 }

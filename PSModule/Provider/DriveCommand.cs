@@ -9,16 +9,38 @@ internal sealed class DriveCommand(bool isUnknown)
 {
     private static readonly ConditionalWeakTable<object, DriveCommand> ByParameters = new();
 
-    private readonly Dictionary<KvClient, CommandRevisions> _links = [];
+    /// <summary>The moves of unknown commands, any of which may be the running one.</summary>
+    [ThreadStatic]
+    private static SortedSet<long>? _unknownMoves;
 
-    /// <summary>The revisions of the copied and moved items, which a later item must not overwrite.</summary>
-    public HashSet<long> Transfers { get; } = [];
+    private readonly Dictionary<KvClient, CommandRevisions> _links = [];
+    private readonly SortedSet<long> _transfers = [];
 
     /// <param name="parameters">Null for piped items, if the current location is on a drive that has no
     /// dynamic parameters for the command.</param>
     public static DriveCommand Of(object? parameters) => parameters is null
         ? new(isUnknown: true)
         : ByParameters.GetValue(parameters, static _ => new(isUnknown: false));
+
+    /// <summary>Returns the revisions of the copied or moved items that the next item must not overwrite. An
+    /// overwritten copy still has its source, but an overwritten move would be lost.</summary>
+    /// <param name="sources">The keys of the next item.</param>
+    public SortedSet<long> EarlierItems(List<KeyValue> sources, bool isMove)
+    {
+        if (!isUnknown || !isMove)
+        {
+            return _transfers;
+        }
+
+        // An item that is newer than those moves belongs to a later command.
+        var moves = _unknownMoves ??= [];
+        if (sources.Count > 0 && sources.TrueForAll(row => row.CreateRevision > moves.Max))
+        {
+            moves.Clear();
+        }
+
+        return moves;
+    }
 
     public CommandRevisions RevisionsIn(KvClient client)
     {

@@ -188,7 +188,9 @@ public sealed partial class KvStoreProvider
     private void Emit(ItemPath item, KeyValue? row)
     {
         var drive = DriveOf(item);
-        KvClusterItem found = row is null ? new KvFolder(item.Folder) : new KvKey(row, ValueForm.Text);
+        KvClusterItem found = row is null
+            ? new KvFolder(item.Folder)
+            : new KvKey(row, ValueForm.Text) { IsNamed = true };
         found.SetOrigin(PathConnection.Resolve(item.Token));
         found.Text = () => Text(item with { IsFolderOnly = row is null }, drive);
 

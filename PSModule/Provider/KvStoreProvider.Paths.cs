@@ -11,7 +11,7 @@ namespace Kv.PowerShell.Provider;
 
 public sealed partial class KvStoreProvider
 {
-    private static readonly Regex KeyMark = new($@"(?<=^{ConnectionToken.Start}[^/\\]*)\.key");
+    private static readonly Regex KeyMark = new($@"(?<=^{ConnectionToken.Start}[^/\\]*)(\.own)?\.key");
 
     /// <inheritdoc/>
     protected override bool IsValidPath(string path) => true;

@@ -111,7 +111,8 @@ public sealed partial class KvStoreProvider
         var renamings = rows.ConvertAll(row => new Renaming(
             row.Key,
             row.Key.Length < from.Length ? target.Key : KeyBytes.ReplacePrefix(row.Key, from.Length, to)));
-        CheckTargets(target, hasContents, renamings);
+        var earlier = Command.EarlierItems(rows, isMove);
+        CheckTargets(target, hasContents, renamings, earlier);
         if (renamings.Count == 0)
         {
             return;
@@ -127,7 +128,7 @@ public sealed partial class KvStoreProvider
         var written = Write(item, new(selection, isMove) { MayReplace = Force }, writes);
         foreach (var row in written.Select(static d => d.After).OfType<KeyValue>())
         {
-            Command.Transfers.Add(row.ModRevision);
+            earlier.Add(row.ModRevision);
             Emit(target.ForKey(row.Key), row);
         }
     }
@@ -160,14 +161,15 @@ public sealed partial class KvStoreProvider
     }
 
     /// <summary>Refuses an item that would overwrite a key.</summary>
-    private void CheckTargets(ItemPath target, bool recurse, List<Renaming> pairs)
+    private void CheckTargets(ItemPath target, bool recurse, List<Renaming> pairs, SortedSet<long> earlier)
     {
         var sources = new HashSet<string>(pairs.Select(static pair => KvText.Decode(pair.From)));
         var targets = new HashSet<string>(pairs.Select(static pair => KvText.Decode(pair.To)));
         foreach (var row in Keys(target, recurse).Where(row => targets.Contains(KvText.Decode(row.Key))))
         {
             var problem = sources.Contains(KvText.Decode(row.Key)) ? "It is also a source of this command."
-                : Command.Transfers.Contains(row.ModRevision) ? "It holds an earlier item of this command. "
+                : earlier.Contains(row.ModRevision) ? "It holds an earlier item of this command, or of the "
+                    + "previous pipeline; to replace that one, pass a path instead of a piped item. "
                     + "Items need different names, and the path of a new folder must end with a slash."
                 : null;
             if (problem is not null || !Force)

@@ -174,7 +174,10 @@ public sealed partial class KvStoreProvider : NavigationCmdletProvider, IContent
         var item = ItemPath.Parse(path);
         try
         {
-            write(item);
+            if (!item.IsLeftOut)
+            {
+                write(item);
+            }
         }
         catch (KvException failure) when (failure.IsExpected)
         {

@@ -65,6 +65,7 @@ public abstract class KvConnectedCommandBase : KvCommandBase
     /// <inheritdoc/>
     protected override void BeginProcessing()
     {
+        base.BeginProcessing();
         _typed = [.. MyInvocation.BoundParameters.Where(p => !IsComputed(p)).Select(static p => p.Key)];
         _default = Session.Default;
         if (!AwaitsConnection && !FollowsInput)
@@ -231,11 +232,10 @@ public abstract class KvConnectedCommandBase : KvCommandBase
         return new(timeout, Stop) { Comment = writer.Comment, Command = revisions };
     }
 
-    /// <summary>True for one of Kv's own keys that a read of many keys has returned. A command that receives
-    /// it leaves it out, as if it had selected the keys itself.</summary>
+    /// <inheritdoc cref="KvRow.IsLeftOut"/>
     private protected bool LeavesOut(object? item)
     {
-        if (item is not KvRow { IsOwn: true, IsNamed: false } row)
+        if (item is not KvRow { IsLeftOut: true } row)
         {
             return false;
         }

@@ -142,7 +142,7 @@ Describe 'Copying and moving' {
         { Move-Item kv:/a/x, kv:/b/x kv:/new/ -Force }
         { Get-Item kv:/*/x | Move-Item -Destination kv:/new -Force }
         { Get-KvKey | ForEach-Object { if ($_.Key -like '*/a/*') { $_ } else { $_ } } | Move-Item -Destination kv:/new -Force }
-        { try { Get-Item kv:/*/x | Copy-Item -Destination kv:/new -Force } finally { Remove-Item kv:/a/x } }
+        { try { Copy-Item kv:/*/x kv:/new -Force } finally { Remove-Item kv:/a/x } }
     ) {
         Reset-Keys a/x b/x
         $_ | Should -Throw '*earlier item*slash.'
@@ -165,7 +165,8 @@ Describe 'Copying and moving' {
         Reset-Keys a b c d
         foreach ($name in 'a', 'b') { Move-Item kv:/$name kv:/live -Force }
         Get-Item kv:/c | Move-Item -Destination kv:/live -Force
-        Get-Item kv:/d | Move-Item -Destination kv:/live -Force
+        { Get-Item kv:/d | Move-Item -Destination kv:/live -Force } | Should -Throw '*pass a path*'
+        Move-Item kv:/d kv:/live -Force
         foreach ($round in 1, 2) {
             Set-Content kv:/next $round
             Get-Item kv:/next | Move-Item -Destination kv:/live -Force

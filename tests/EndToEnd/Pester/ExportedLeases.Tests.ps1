@@ -20,16 +20,25 @@ Describe 'Keys with a lease' {
 
     BeforeEach { Remove-KvKey prod/ -Prefix -Force }
 
-    It 'are left out of an export to <_>' -ForEach 'a.jsonl', 'a.json', 'a.csv', 'folder/' {
-        (Export-KvKey $TestDrive/$_ -Prefix dev/ -WarningVariable warned 3> $null).Count | Should -Be 1
-        "$warned" | Should -BeLike '*skipped because they expire: 1.*-IncludeLeased.'
+    It 'are in an export to <_>, except for claims' -ForEach 'a.jsonl', 'a.json', 'a.csv', 'folder/' {
+        (Export-KvKey $TestDrive/$_ -Prefix dev/ -WarningAction Stop).Count | Should -Be 2
         $null = Import-KvKey $TestDrive/$_ -Prefix prod/ -WarningAction Stop
-        (Get-KvKey prod/ -Prefix).Value | Should -Be blue
+        (Get-KvKey prod/ -Prefix).Value | Should -Be blue, anna
     }
 
-    It 'are exported with -IncludeLeased, except for claims' {
-        $null = Export-KvKey $TestDrive/all.csv -Prefix dev/ -IncludeLeased -WarningAction Stop
-        (Import-Csv $TestDrive/all.csv).Key | Should -Be color, session
+    It 'are left out of an export with -IncludeLeased:$false' {
+        $null = Export-KvKey $TestDrive/permanent.csv -Prefix dev/ -IncludeLeased:$false -WarningAction Stop
+        (Import-Csv $TestDrive/permanent.csv).Key | Should -Be color
+    }
+
+    It 'become permanent when <Command> writes the value <Value>' -ForEach @(
+        @{ Command = 'Import-KvKey'; Value = 'new' }, @{ Command = 'Sync-KvKey'; Value = 'new' }
+        @{ Command = 'Sync-KvKey'; Value = 'old' }
+    ) {
+        Set-KvKey prod/session old -LeaseId $lock.LeaseId
+        Set-Content $TestDrive/over.env "session=$Value"
+        $null = & $Command $TestDrive/over.env -Prefix prod/ 6> $null
+        (Get-KvKey prod/session | ForEach-Object { $_.Value, $_.LeaseId }) | Should -Be $Value, 0
     }
 
     It 'keep their lease in a copy, which has no claims: <_>' -ForEach @(
@@ -43,12 +52,10 @@ Describe 'Keys with a lease' {
         $copies.LeaseId | Should -Be 0, $lock.LeaseId
     }
 
-    It 'keep their lease when they are overwritten by <_>' -ForEach @(
-        { Set-Content $TestDrive/over.env 'color=new', 'session=new'; $null = Import-KvKey $TestDrive/over.env -Prefix prod/ }
-        { $null = New-PSDrive leased KvStore prod/; Set-Content leased:/color, leased:/session new }
-    ) {
+    It 'keep their lease when they are overwritten on a drive' {
         Set-KvKey prod/session old -LeaseId $lock.LeaseId
-        & $_
+        $null = New-PSDrive leased KvStore prod/
+        Set-Content leased:/color, leased:/session new
         (Get-KvKey prod/* | ForEach-Object { $_.Value, $_.LeaseId }) | Should -Be new, 0, new, $lock.LeaseId
     }
 

@@ -13,11 +13,18 @@ Describe '<_>' -ForEach 'Sync-KvKey', 'Import-KvKey' {
     BeforeAll { $command = $_ }
     BeforeEach { Remove-KvKey app/ -Prefix -Force }
 
-    It 'removes the stored key of a null, but no keys below it' {
-        'password', 'password/hint', 'other' | ForEach-Object { Set-KvKey app/$_ old }
-        Set-Content null.yaml 'password:'
-        $null = & $command null.yaml -Prefix app/ 6> $null
-        Get-Text | Should -BeExactly 'other=old password/hint=old'
+    It 'refuses <File> next to the stored key <Key>, and names the command that removes keys' -ForEach @(
+        @{ File = '{a: 1, password: ~}'; Key = 'password' }, @{ File = '{a: 1, l: [x]}'; Key = 'l/1/a' }
+        @{ File = '{a: 1, l: []}'; Key = 'l/1001/total' }
+    ) {
+        Set-KvKey app/$Key old
+        Set-Content one.yaml $File
+        foreach ($whatIf in $true, $false) {
+            { & $command one.yaml -Prefix app/ -WhatIf:$whatIf } |
+                Should -Throw "*'app/$Key'*Nothing was written*Sync-KvKey -Delete*" -ErrorId 'KvConflict*'
+        }
+
+        Get-Text | Should -BeExactly "$Key=old"
     }
 
     It 'replaces a list with that of an export' {
@@ -45,8 +52,8 @@ Describe '<_>' -ForEach 'Sync-KvKey', 'Import-KvKey' {
         Get-Text | Should -BeExactly $keys
     }
 
-    It 'replaces a stored list, but removes no other key' {
-        'l/0', 'l/1/a', 'l/10', 'l/note', 'l2/0', 'n/a', 'z/0' | ForEach-Object { Set-KvKey app/$_ old }
+    It 'replaces the items of a stored list, and keeps the other keys' {
+        'l/0', 'l/note', 'l2/0', 'n/a' | ForEach-Object { Set-KvKey app/$_ old }
         Set-Content one.yaml '{l: [x], n: ~, z: []}'
         $null = & $command one.yaml -Prefix app/ 6> $null
         Get-Text | Should -Be 'l/0=x l/note=old l2/0=old n/a=old'

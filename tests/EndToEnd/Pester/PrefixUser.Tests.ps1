@@ -45,7 +45,7 @@ Describe 'The user of a prefix' {
     It 'undoes a whole revision, or none of it' {
         Set-KvKey app/moving/a 1
         Rename-KvKey app/moving/ web/moved/ -Prefix
-        Get-KvChange web/moved/ | Select-Object -First 1 | Undo-KvChange 6> $null
+        Get-KvChange web/moved/ | Select-Object -First 1 | Undo-KvChange -Force 6> $null
         (Get-KvKey app/moving/a).Value | Should -Be 1
 
         Rename-KvKey app/moving/ hidden/ -Prefix -Connection $root

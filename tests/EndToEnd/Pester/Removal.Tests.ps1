@@ -27,23 +27,32 @@ Describe 'Removing a folder with a lock' {
         Get-Revision | Should -Be ($before + 1)
         $removed | Should -HaveCount (600 + $_)
         $removed[0].Value | Should -Be 1
-        (Get-KvKey deploy/ -Prefix).Key | Should -Be $held.Key
+        (Get-KvKey deploy/ -Prefix).Key | Should -Be $held.LockKey
     }
 
     It 'leaves a claim that was created after the plan' {
         $later = @{}
         Remove-KvKey deploy/ -Prefix -Force -Verbose 4>&1 | Where-Object { "$_" -like 'Performing*' } |
             ForEach-Object { $later.Lock = Lock-KvResource deploy/z2 }
-        (Get-KvKey deploy/ -Prefix).Key | Should -Be $held.Key, $later.Lock.Key
+        (Get-KvKey deploy/ -Prefix).Key | Should -Be $held.LockKey, $later.Lock.LockKey
         $later.Lock | Unlock-KvResource
     }
 
-    It 'still removes the claim by its exact name: <_>' -ForEach @(
-        { Remove-KvKey $held.Key }
-        { Get-KvKey $held.Key | Remove-KvKey }
+    It 'leaves the claim in a pipeline: <_>' -ForEach @(
+        { Get-KvKey deploy/ -Prefix | Select-Object -Skip 298 -First 5 | Remove-KvKey }
+        { Get-KvKey deploy/ -Prefix | Select-Object -Skip 298 -First 5 | Remove-Item }
     ) {
         & $_
-        Test-KvKey $held.Key | Should -BeFalse
+        Get-KvKey deploy/ -Prefix -CountOnly | Should -Be 597
+        $held.IsHeld | Should -BeTrue
+    }
+
+    It 'still removes the claim by its exact name: <_>' -ForEach @(
+        { Remove-KvKey $held.LockKey }
+        { Get-KvKey $held.LockKey | Remove-KvKey }
+    ) {
+        & $_
+        Test-KvKey $held.LockKey | Should -BeFalse
     }
 }
 

@@ -12,8 +12,9 @@ export const title = 'Users';
 
 const kinds = { READ: 'read', WRITE: 'write', READWRITE: 'read and write' };
 
-/** Quotes a single key for the cmdlets of permissions, for which a * at the end means a prefix. */
-const permissionKey = key => powershellText(key.replace(/\*$/, '`*'));
+/** Quotes a key or prefix for the cmdlets of permissions, which take * and ? literally only after a backtick. */
+const permissionKey = key => powershellText(key.replace(/[*?]/g, '`$&'));
+const permissionPrefix = prefix => powershellPrefix(prefix.replace(/[*?]/g, '`$&'));
 
 /** How often to ask whether users or roles have changed. */
 const refreshMs = 3_000;
@@ -265,10 +266,12 @@ export async function show(element, parameters, signal) {
       },
       lines() {
         const [flag, parameter] = isPrefix.checked ? [' --prefix', ' -Prefix'] : ['', ''];
-        const keys = (isPrefix.checked ? powershellPrefix : permissionKey)(target());
+        const keys = (isPrefix.checked ? permissionPrefix : permissionKey)(target());
         const words = [fromText(role), combined().toLowerCase(), target()];
         return {
-          kvctl: withArguments(`role grant-permission${flag}`, words),
+          kvctl: isPrefix.checked && target() === ''
+            ? withArguments('role grant-permission --all', words.slice(0, 2))
+            : withArguments(`role grant-permission${flag}`, words),
           powershell: `Grant-KvPermission ${powershellText(fromText(role))} ${keys} ${access()}${parameter}`,
         };
       },
@@ -285,8 +288,8 @@ export async function show(element, parameters, signal) {
     const [start, end] = [atob(key), atob(rangeEnd)];
     // A single zero byte means that the range has no start or no end.
     const [flag, words, selection] = end === '' ? ['', [start], permissionKey(start)]
-      : start === '\0' && end === '\0' ? [' --prefix', [''], "'*' -Prefix"]
-        : end === after(start) ? [' --prefix', [start], `${powershellPrefix(start)} -Prefix`]
+      : start === '\0' && end === '\0' ? [' --all', [], "'*' -Prefix"]
+        : end === after(start) ? [' --prefix', [start], `${permissionPrefix(start)} -Prefix`]
           : end === '\0' ? [' --from-key', [start], `-From ${powershellText(start)}`]
             : ['', [start, end], `-From ${powershellText(start)} -To ${powershellText(end)}`];
     return proposeChange('Revoke a permission', {
