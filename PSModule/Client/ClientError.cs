@@ -27,7 +27,8 @@ internal static class ClientError
                 new KvRevisionException(KvErrorId.RevisionCompacted, Sentence(message)),
             FailureKind.Refused when last is null =>
                 ServerError.ToException((KvStatusCode)failure.Code, Sentence(message), endpoint: null),
-            FailureKind.Conflict or FailureKind.KeyExists or FailureKind.NeedsRemoval or FailureKind.NeedsForce =>
+            FailureKind.Conflict or FailureKind.KeyExists or FailureKind.NeedsRemoval
+                or FailureKind.NeedsForce =>
                 new KvValueException(KvErrorId.Conflict, ErrorCategory.InvalidOperation, message),
             FailureKind.KeyNotFound when failure.Request is byte[] key => KeyAdvice.NotFound(key),
             FailureKind.KeyNotFound => new KvNotFoundException(KvErrorId.KeyNotFound, message),

@@ -72,7 +72,9 @@ internal sealed record ItemPath(
 
     public ItemPath Child(params string[] names) => new(Token, PrefixLength, [.. Names, .. names]);
 
-    public override string ToString() =>
-        KvPath.Join([$"{Token}.{PrefixLength}{(IsLeftOut ? ".own" : "")}{(IsKeyOnly ? ".key" : "")}", .. Names])
-        + (IsFolderOnly ? "/" : "");
+    public override string ToString()
+    {
+        var marks = (IsLeftOut ? ".own" : "") + (IsKeyOnly ? ".key" : "");
+        return KvPath.Join([$"{Token}.{PrefixLength}{marks}", .. Names]) + (IsFolderOnly ? "/" : "");
+    }
 }

@@ -41,10 +41,11 @@ public sealed class KvConflictException : KvException
                 return new KvConflictException(
                     $"{failure.Message} {outcome} Use -Force to overwrite it.", current);
             case FailureKind.NeedsRemoval:
-                const string Removal = "To remove the keys that the files do not have, use Sync-KvKey -Delete.";
+                const string Removal =
+                    "To remove the keys that are not in the files, use Sync-KvKey -Delete.";
                 return new KvConflictException($"{failure.Message} {outcome} {Removal}", current);
             case FailureKind.NeedsForce:
-                const string Force = "To undo it anyway, add -Force. To go back to a time, use Restore-KvKey.";
+                const string Force = "To undo it anyway, add -Force. To go back in time, use Restore-KvKey.";
                 return new KvConflictException($"{failure.Message} {outcome} {Force}", null);
             case FailureKind.TooLarge:
                 failure.Advice = $"{outcome} {splitting}";

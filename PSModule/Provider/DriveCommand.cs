@@ -53,7 +53,8 @@ internal sealed class DriveCommand(bool isUnknown)
     }
 }
 
-/// <summary>The dynamic parameters of a command that reads or removes items. They add nothing to it.</summary>
+/// <summary>The dynamic parameters of a command that reads or removes items. They add nothing to
+/// it.</summary>
 internal sealed class ItemParameters;
 
 /// <summary>The dynamic parameters of Set-Item and Clear-Item. They add nothing to the command.</summary>

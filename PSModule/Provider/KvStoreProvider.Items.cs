@@ -84,8 +84,8 @@ public sealed partial class KvStoreProvider
     });
 
     /// <inheritdoc/>
-    protected override object NewItemDynamicParameters(string path, string itemTypeName, object newItemValue) =>
-        new();
+    protected override object NewItemDynamicParameters(
+        string path, string itemTypeName, object newItemValue) => new();
 
     private static KvNotFoundException NotAKey(ItemPath item) =>
         new(KvErrorId.KeyNotFound, $"'{item.Text}/' is a folder, not a key.");

@@ -151,7 +151,7 @@ internal sealed class CallRun(ClusterClient client, CallPolicy policy, Call call
         return new(session, limit.Left, Facts.NeedsLeader, stop)
         {
             ResendAfter = resends ? Durations.Max(delay, ResendDelayMin) : null,
-            Comment = isWrite && call.Comment is { Length: > 0 } comment ? Uri.EscapeDataString(comment) : null,
+            Comment = isWrite && call.Comment is { Length: > 0 } text ? Uri.EscapeDataString(text) : null,
             Link = isWrite ? CommandRevisions.HeaderOf(call) : null,
             Observer = call.IsBackground ? null : call.Observer,
         };

@@ -32,7 +32,7 @@ internal enum FailureKind
     /// <summary>The destination of a copy exists. The request is that key.</summary>
     KeyExists,
 
-    /// <summary>The source of a copy or a restore is missing. The request is its name, if it has one.</summary>
+    /// <summary>The source of a copy or a restore is missing. The request is its name, or null.</summary>
     KeyNotFound,
 
     /// <summary>A file contradicts a stored key that the command may not remove. The request is that

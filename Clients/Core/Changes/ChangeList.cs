@@ -40,7 +40,8 @@ internal sealed class ChangeList(ClusterClient client, ChangeListRequest request
 
     /// <summary>Returns all revisions of the command that has made a revision, oldest first, with the earlier
     /// state of each key.</summary>
-    public static async Task<List<ChangeRecord>> ReadWholeAsync(ClusterClient client, long revision, Call call)
+    public static async Task<List<ChangeRecord>> ReadWholeAsync(
+        ClusterClient client, long revision, Call call)
     {
         ChangeListRequest read = new()
         {
@@ -137,7 +138,8 @@ internal sealed class ChangeList(ClusterClient client, ChangeListRequest request
     private static (long, string, string) CommandOf(ChangeRecord part) =>
         (part.FirstRevision, part.User, part.Principal);
 
-    private bool IsListed(WatchEvent one) => request.RangeEnd is not { Length: > 0 } || !OwnKeys.Contains(one);
+    private bool IsListed(WatchEvent one) =>
+        request.RangeEnd is not { Length: > 0 } || !OwnKeys.Contains(one);
 
     private void Add(ChangeRecord part)
     {

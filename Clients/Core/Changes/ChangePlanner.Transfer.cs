@@ -22,7 +22,9 @@ internal sealed partial class ChangePlanner
         var leftOut = 0;
         foreach (var renaming in transfer.Renamings)
         {
-            var found = renaming.IsPrefix ? PairFolder(renaming, sources, transfer) : PairKey(renaming, sources);
+            var found = renaming.IsPrefix
+                ? PairFolder(renaming, sources, transfer)
+                : PairKey(renaming, sources);
             leftOut += found.RemoveAll(pair => renaming.IsPrefix && pair.IsOwn);
             pairs.AddRange(found);
         }
@@ -93,7 +95,8 @@ internal sealed partial class ChangePlanner
             }
 
             planned[name] = pair;
-            if (existing.TryGetValue(name, out var replaced) && !transfer.MayReplace && !vacated.Contains(name))
+            var mayReplace = transfer.MayReplace || vacated.Contains(name);
+            if (existing.TryGetValue(name, out var replaced) && !mayReplace)
             {
                 var message = $"The key '{name}' already exists.";
                 throw client.Fail(

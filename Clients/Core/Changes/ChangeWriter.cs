@@ -130,8 +130,21 @@ internal sealed class ChangeWriter(ClusterClient client, bool maySplit)
         ClusterClient.RereadAsync(() => new ChangePlanner(client, call).PlanAsync(intent));
 
     /// <inheritdoc cref="PlanAsync"/>
-    public Task<KeyRemoval> PlanRemovalAsync(RemoveIntent intent, Call call) =>
-        ClusterClient.RereadAsync(() => new ChangePlanner(client, call).PlanRemovalAsync(intent));
+    public async Task<KeyRemoval> PlanRemovalAsync(RemoveIntent intent, Call call)
+    {
+        try
+        {
+            return await ClusterClient
+                .RereadAsync(() => new ChangePlanner(client, call).PlanRemovalAsync(intent))
+                .ConfigureAwait(false);
+        }
+        catch (Exception problem) when (problem.IsRefusal(RpcCode.PermissionDenied))
+        {
+            var failure = problem.AsFailure()!;
+            var message = $"{failure.Message}: removing many keys needs permission to read and write them";
+            throw client.Fail(failure with { Message = message });
+        }
+    }
 
     /// <summary>Removes keys, in one revision if the cluster takes that many operations.</summary>
     public async Task<DeleteRangeResponse> RemoveAsync(KeyRemoval removal, Call call)
@@ -169,7 +182,11 @@ internal sealed class ChangeWriter(ClusterClient client, bool maySplit)
         // Only an ordinary transaction reports what it has deleted.
         var isOrdinary = transaction.Success.Length <= ChangeCall.SmallOperationsMax
             && !removal.Intent.IsReviewed;
-        Array.ForEach(transaction.Success, one => one.DeleteRange!.PrevKv = isOrdinary && removal.Intent.ReturnsKeys);
+        foreach (var operation in transaction.Success)
+        {
+            operation.DeleteRange!.PrevKv = isOrdinary && removal.Intent.ReturnsKeys;
+        }
+
         TxnResponse response;
         try
         {
@@ -218,7 +235,8 @@ internal sealed class ChangeWriter(ClusterClient client, bool maySplit)
                 throw Conflict(client, [], null);
             }
 
-            part = part with { Compared = await part.Compared.RefreshAsync(client, call).ConfigureAwait(false) };
+            var refreshed = await part.Compared.RefreshAsync(client, call).ConfigureAwait(false);
+            part = part with { Compared = refreshed };
         }
     }
 

@@ -23,7 +23,8 @@ internal sealed class CommandRevisions
         }
 
         List<string> fields = [];
-        if (call.Command is { IsEndless: false } command && Interlocked.Read(ref command._first) is > 0 and var first)
+        var first = call.Command is { IsEndless: false } command ? Interlocked.Read(ref command._first) : 0;
+        if (first > 0)
         {
             fields.Add(FormattableString.Invariant($"continues={first}"));
         }
@@ -62,7 +63,9 @@ internal sealed class CommandRevisions
         return response;
     }
 
-    private static bool HasWritten(TxnResponse txn) => Array.Exists(
-        txn.Responses,
-        one => one.Put is not null || one.DeleteRange?.Deleted > 0 || (one.Txn is { } inner && HasWritten(inner)));
+    private static bool HasWritten(TxnResponse txn) => Array.Exists(txn.Responses, HasWritten);
+
+    private static bool HasWritten(ResponseOp result) => result.Put is not null
+        || result.DeleteRange?.Deleted > 0
+        || (result.Txn is { } inner && HasWritten(inner));
 }

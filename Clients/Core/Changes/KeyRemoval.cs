@@ -70,8 +70,8 @@ internal sealed class KeyRemoval(RemoveIntent intent)
         if (intent.IsReviewed)
         {
             conditions.AddRange(_ranges.Select(one => Compare.NotNewer(one.Key, one.RangeEnd, Revision)));
-            conditions.AddRange(
-                _named.Where(row => row.Lease == 0).Select(row => Compare.ModifiedAt(row.Key, row.ModRevision)));
+            var permanent = _named.Where(row => row.Lease == 0);
+            conditions.AddRange(permanent.Select(row => Compare.ModifiedAt(row.Key, row.ModRevision)));
         }
 
         var deletes = _named.Select(row => new DeleteRangeRequest { Key = row.Key })

@@ -83,7 +83,8 @@ internal sealed class SavedPlan
             IsCompared).ConfigureAwait(false);
         if (client.Cluster.Id != ClusterId)
         {
-            var message = $"The plan is for cluster {ClusterId:x}, but this is cluster {client.Cluster.Id:x}.";
+            var message =
+                $"The plan is for cluster {ClusterId:x}, but this is cluster {client.Cluster.Id:x}.";
             throw ChangeWriter.Conflict(client, message, null);
         }
 

@@ -63,10 +63,8 @@ internal sealed class DeleteCommand : CtlCommand
     private static async Task<DeleteRangeResponse> RemoveManyAsync(
         Connection connection, DeleteRangeRequest request, string? comment)
     {
-        var intent = new RemoveIntent(new() { Key = request.Key.ToCore(), RangeEnd = request.RangeEnd.ToCore() })
-        {
-            ReturnsKeys = request.PrevKv,
-        };
+        var (key, end) = (request.Key.ToCore(), request.RangeEnd.ToCore());
+        var intent = new RemoveIntent(new() { Key = key, RangeEnd = end }) { ReturnsKeys = request.PrevKv };
         var writer = new ChangeWriter(connection.Core, maySplit: true);
         var call = new Call(CancellationToken.None) { Comment = comment, Command = new() };
         var removed = await writer.RemoveAsync(await writer.PlanRemovalAsync(intent, call), call);

@@ -35,7 +35,8 @@ internal sealed class ChangeEndpoint(ReplicatedStore store, RpcCatalog rpcs, Rpc
     /// <inheritdoc cref="ServeAsync"/>
     public Task ExportAsync(HttpContext context) => RespondAsync(context, SmallBodyBytesMax, async stop =>
     {
-        var order = await JsonSerializer.DeserializeAsync(context.Request.Body, ChangeJson.Default.ExportOrder, stop)
+        var body = context.Request.Body;
+        var order = await JsonSerializer.DeserializeAsync(body, ChangeJson.Default.ExportOrder, stop)
             ?? throw new JsonException("expected a range");
         using var link = new LocalLink(rpcs, gate, context);
         using var client = link.NewClient();

@@ -131,14 +131,18 @@ internal sealed class ChangeRun : IDisposable
     {
         ChangeAction.Copy => ReadTransfer(isMove: false) with { SourceRevision = _order.Revision },
         ChangeAction.Rename => ReadTransfer(isMove: true),
-        ChangeAction.Restore => new RestoreIntent(KeyBytes.PrefixRange(Required(_order.Key)), _order.Revision),
+        ChangeAction.Restore =>
+            new RestoreIntent(KeyBytes.PrefixRange(Required(_order.Key)), _order.Revision),
         ChangeAction.Import => new ImportIntent(ReadRows()) { KeepsExisting = _order.KeepsExisting },
         _ => throw Invalid("unknown action"),
     };
 
     /// <summary>The user sees the overwritten keys in the preview.</summary>
-    private TransferIntent ReadTransfer(bool isMove) =>
-        new([new(Required(_order.Key), Required(_order.Target), _order.IsFolder)], isMove) { MayReplace = true };
+    private TransferIntent ReadTransfer(bool isMove)
+    {
+        var renaming = new Renaming(Required(_order.Key), Required(_order.Target), _order.IsFolder);
+        return new([renaming], isMove) { MayReplace = true };
+    }
 
     private List<KeyValue> ReadRows()
     {

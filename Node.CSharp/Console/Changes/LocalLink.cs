@@ -52,8 +52,8 @@ internal sealed class LocalLink(RpcCatalog rpcs, RpcGate gate, HttpContext conte
     /// <summary>Creates a client that uses only this link.</summary>
     public ClusterClient NewClient()
     {
-        var options =
-            new CoreOptions([Address], _ => this, failure => new ChangeException(failure), new SystemRuntime());
+        var options = new CoreOptions(
+            [Address], _ => this, failure => new ChangeException(failure), new SystemRuntime());
         return new(options with { IsCommand = true });
     }
 

@@ -161,7 +161,8 @@ public sealed class SetKvKeyCommand : KvConnectedCommandBase, ICommented
         if (_isValuePiped && PipedItem is KvRow { IsClaim: true } claim)
         {
             throw KvValueException.InvalidArgument(
-                $"The key '{claim.KeyText}' is a claim on a lock or election, which only its client may write.");
+                $"The key '{claim.KeyText}' is a claim on a lock or election, which only its client may "
+                + "write.");
         }
 
         RefuseNamesake();
@@ -198,8 +199,8 @@ public sealed class SetKvKeyCommand : KvConnectedCommandBase, ICommented
     {
         if (HasOneTarget && !_hasInput)
         {
-            var message = $"No value was piped to the key '{Key}', so nothing was written. Get-Content returns "
-                + "nothing for an empty file. To store empty text, write -Value \"$(Get-Content FILE -Raw)\".";
+            var message = $"No value was piped to the key '{Key}', so nothing was written. An empty file has "
+                + "no content to pipe. To store it as empty text, write -Value \"$(Get-Content FILE -Raw)\".";
             Report(KvValueException.InvalidArgument(message), Key);
         }
 

@@ -10,7 +10,8 @@ internal static class PlanFile
     /// <summary>The values of the largest change in base64, and the names of many more keys.</summary>
     private const long FileBytesMax = 512 << 20;
 
-    public static void Write(string path, SavedPlan plan) => File.WriteAllBytes(path, GatewayJson.Write(plan));
+    public static void Write(string path, SavedPlan plan) =>
+        File.WriteAllBytes(path, GatewayJson.Write(plan));
 
     /// <exception cref="KvValueException">The file is not a plan.</exception>
     public static SavedPlan Read(string path)

@@ -237,8 +237,8 @@ public sealed class SyncKvKeyCommand : KeyFileCommandBase
         var digest = plan.Digest();
         if (IsTyped(nameof(Digest)) && !digest.Equals(Digest?.Trim(), StringComparison.OrdinalIgnoreCase))
         {
-            var message = $"The plan {path} has the digest {digest}, not '{Digest}', so it is not the reviewed "
-                + "plan. Nothing was written. To review it, add -WhatIf, and omit -Digest.";
+            var message = $"The plan {path} has the digest {digest}, not '{Digest}', so it is not the "
+                + "reviewed plan. Nothing was written. To review it, add -WhatIf, and omit -Digest.";
             throw new KvConflictException(message, null);
         }
 

@@ -61,10 +61,10 @@ Describe 'Restore-KvKey' {
         $ended | Remove-KvLease
         Remove-KvKey app/kept
         Set-KvKey app/newer x -TimeToLive 600
-        Restore-KvKey app/ -Revision $revision -Confirm:$false -WarningVariable warnings 3> $null 6> $null
+        Restore-KvKey app/ -Revision $revision -Confirm:$false -WarningAction Stop 6> $null
         Get-Text app/ | Should -Be 'app/added=new', 'app/color=new', 'app/kept=x', 'app/newer=x', 'app/same=old'
         (Get-KvKey app/kept).LeaseId | Should -Be $kept.LeaseId
-        "$warnings" | Should -BeLike '*newer: 2.'
+        { Restore-KvKey app/ended -Revision $revision -Confirm:$false } | Should -Throw '*its lease has ended*'
     }
 
     It 'reports that the history is compacted, and that there is no backup' {

@@ -28,15 +28,13 @@ Describe 'Sync-KvKey' {
         Get-Text * | Should -Be $before
     }
 
-    It 'spares keys with a lease unless they are included' {
+    It 'removes other expiring keys only if they are included, and never a claim' {
         $lock = Lock-KvResource app/deploy
-        Set-KvKey app/db/host leased -LeaseId $lock.LeaseId
-        Sync-KvKey $config app/ -Delete -PassThru -WarningVariable warned 3> $null 6> $null | ForEach-Object { "$_" } |
-            Should -Be 'Removed app/gone', 'Added app/more'
-        $warned | Should -BeLike "*'app/db/host'*-IncludeLeased*"
+        Set-KvKey app/beat up -LeaseId $lock.LeaseId
+        Sync-KvKey $config app/ -Delete -PassThru -WarningAction Stop 6> $null | ForEach-Object { "$_" } |
+            Should -Be 'Changed app/db/host', 'Removed app/gone', 'Added app/more'
+        "$(Sync-KvKey $config app/ -Delete -IncludeLeased -PassThru 6> $null)" | Should -Be 'Removed app/beat'
         $lock.IsHeld | Should -BeTrue
-        Sync-KvKey $config app/ -Delete -IncludeLeased -PassThru 6> $null | ForEach-Object { "$_" } |
-            Should -Be 'Changed app/db/host', "Removed $($lock.LockKey)"
         $lock | Unlock-KvResource -ErrorAction Ignore
     }
 
@@ -51,10 +49,13 @@ Describe 'Sync-KvKey' {
         Sync-KvKey $config app/ -Delete -PassThru 6>&1 | Should -BeLike 'There is nothing to do: all 3 keys*'
     }
 
-    It 'combines several files, which can be piped' {
+    It 'combines several files, which can be piped only without -Delete' {
         Set-Content $TestDrive/a.yaml 'same: 1'
         Set-Content $TestDrive/b.json '{"db":{"host":"old"}}'
-        Get-Item $TestDrive/a.yaml, $TestDrive/b.json | Sync-KvKey -Prefix app/ -Delete -PassThru 6> $null | ForEach-Object { "$_" } | Should -Be 'Removed app/gone'
+        $files = Get-Item $TestDrive/a.yaml, $TestDrive/b.json
+        $files | Sync-KvKey -Prefix app/ 6>&1 | Should -BeLike 'There is nothing to do: all 2 keys*'
+        { $files | Sync-KvKey -Prefix app/ -Delete } | Should -Throw 'With -Delete, name the files in -Path.*'
+        "$(Sync-KvKey $files.FullName app/ -Delete -PassThru 6> $null)" | Should -Be 'Removed app/gone'
     }
 
     It 'uses the value from the last file with a key, and names this file' {

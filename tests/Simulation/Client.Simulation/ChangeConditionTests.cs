@@ -69,7 +69,8 @@ public sealed class ChangeConditionTests
     private static bool Hold(TxnRequest txn, KeyCount[] counts, List<KeyValue> rows)
     {
         return counts.All(one => In(one.Key, one.RangeEnd).Count() == one.Count)
-            && txn.Compare.All(one => In(one.Key, one.RangeEnd).DefaultIfEmpty(new()).All(row => Holds(one, row)));
+            && txn.Compare.All(
+                one => In(one.Key, one.RangeEnd).DefaultIfEmpty(new()).All(row => Holds(one, row)));
 
         IEnumerable<KeyValue> In(byte[] key, byte[]? end) =>
             rows.Where(row => new RangeRequest { Key = key, RangeEnd = end }.Contains(row.Key));
