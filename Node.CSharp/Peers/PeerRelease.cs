@@ -7,16 +7,13 @@ namespace Kv.Node.Peers;
 internal static class PeerRelease
 {
     /// <summary>The previous release. A cluster upgrades only from there.</summary>
-    private static readonly Version Oldest = new(0, 6, 0);
-
-    /// <summary>The first release that can read the log once changes are enabled.</summary>
-    private static readonly Version OldestWithChanges = new(0, 7, 0);
+    private static readonly Version Oldest = new(0, 7, 0);
 
     /// <returns>Why a node may not join; null if it may.</returns>
-    public static string? FindJoinRefusal(PeerServerContext context, HttpContext http) =>
-        context.Handler.State.HasChanges && !http.Request.Headers.ContainsKey(PeerHeaders.Release)
-            ? $"this cluster's data needs Kv {OldestWithChanges} or later: upgrade the node that joins"
-            : null;
+    public static string? FindJoinRefusal(HttpContext http) =>
+        http.Request.Headers.ContainsKey(PeerHeaders.Release)
+            ? null
+            : $"this cluster needs Kv {Oldest} or later: upgrade the node that joins";
 
     /// <returns>Why the sender is refused; null if its release is supported or unknown.</returns>
     public static async Task<string?> FindRefusalAsync(
@@ -28,25 +25,17 @@ internal static class PeerRelease
             text = await RequestAsync(context, sender, http.RequestAborted);
         }
 
-        if (!Version.TryParse(text, out var release))
+        if (!Version.TryParse(text, out var release) || release >= Oldest)
         {
             return null;
-        }
-
-        if (release >= Oldest)
-        {
-            return release < OldestWithChanges && context.Handler.State.HasChanges
-                ? $"member {PeerHeaders.Hex(sender)} runs Kv {release}, but this cluster's data needs Kv "
-                    + $"{OldestWithChanges} or later: upgrade that member"
-                : null;
         }
 
         return $"member {PeerHeaders.Hex(sender)} runs Kv {release}, which cannot be in one cluster with Kv "
             + $"{ProductVersion.Product}: upgrade all members to {Oldest} first";
     }
 
-    /// <summary>Kv 0.6.0 sends the same headers as earlier releases, so only its peer port shows the
-    /// difference.</summary>
+    /// <summary>Kv before 0.7.0 sends no header with its release, so only its peer port shows
+    /// it.</summary>
     private static async Task<string?> RequestAsync(
         PeerServerContext context, ulong sender, CancellationToken token)
     {

@@ -22,7 +22,7 @@ internal sealed class QuestionEndpoints(PeerServerContext context, PeerGate gate
         }
 
         // A join would remove the node's former member, and add a learner that can never catch up.
-        if (request == PeerCatalog.Join && PeerRelease.FindJoinRefusal(context, http) is { } refusal)
+        if (request == PeerCatalog.Join && PeerRelease.FindJoinRefusal(http) is { } refusal)
         {
             await gate.RefuseAsync(http, StatusCodes.Status412PreconditionFailed, refusal);
             return;

@@ -153,10 +153,10 @@ Describe 'A cluster with a bucket' {
 
 Describe 'A cluster of the previous release' {
     It 'is backed up, repaired and restored without an upgrade' {
-        $release, $name, $previous = '0.6.0', 'old', "$repository/artifacts/previous/0.6.0"
+        $release, $name, $previous = '0.7.0', 'old', "$repository/artifacts/previous/0.7.0"
         Get-PSSession | Remove-PSSession
         New-Machine a b
-        'a', 'b' | ForEach-Object { cp -r "$previous/kvnode" "$env:MACHINES/$_/local/lib" }
+        'a', 'b' | ForEach-Object { cp -rT "$previous/kvnode" "$env:MACHINES/$_/local/bin/kvnode.d" }
         @{ Credential = $root; Setting = $quick } | Export-Clixml "$TestDrive/arguments.xml"
         Invoke-Shell "Import-Module '$previous/Kv'; `$with = Import-Clixml '$TestDrive/arguments.xml'
             `$null = New-PSSession -HostName a | Install-KvCluster $name @with -ErrorAction Stop"

@@ -172,7 +172,7 @@ public sealed class BackupHistoryTests : BackupTestBase
         Assert.StartsWith("ok: ", await KvNodeAsync(["backup", "verify", Backup, .. both]), StringComparison.Ordinal);
     }
 
-    /// <summary>Kv 0.3.0 to 0.6.0 wrote the archives: k1 and k2 with the first key, k3 with the second, and
+    /// <summary>Kv 0.3.0 to 0.7.0 wrote the archives: k1 and k2 with the first key, k3 with the second, and
     /// k4 without a backup.</summary>
     [Theory]
     [InlineData("layout-2")]
@@ -180,6 +180,7 @@ public sealed class BackupHistoryTests : BackupTestBase
     [InlineData("0.4.0")]
     [InlineData("0.5.0")]
     [InlineData("0.6.0")]
+    [InlineData("0.7.0")]
     [Trait("Tier", "ci")]
     public async Task A_backup_with_shared_parts_restores_and_continues_with_two_copies(string archive)
     {
@@ -211,6 +212,7 @@ public sealed class BackupHistoryTests : BackupTestBase
     [Theory]
     [InlineData("0.5.0")]
     [InlineData("0.6.0")]
+    [InlineData("0.7.0")]
     [Trait("Tier", "ci")]
     public async Task Writes_that_an_older_release_did_not_upload_can_be_restored_by_time_after_an_upgrade(
         string release)

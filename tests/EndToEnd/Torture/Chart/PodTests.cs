@@ -14,7 +14,7 @@ public sealed class PodTests(Machine machine, ITestOutputHelper output) : IClass
         InNamespaceAsync("life", "restricted", release => new Scenario(release).RunAsync());
 
     [Fact]
-    public Task An_upgrade_from_0_6_0_loses_no_write() =>
+    public Task An_upgrade_from_0_7_0_loses_no_write() =>
         InNamespaceAsync("upgrade", "restricted", UpgradeAsync);
 
     [Fact]
@@ -27,10 +27,10 @@ public sealed class PodTests(Machine machine, ITestOutputHelper output) : IClass
         var install = Release.Documented("Install")
             .Replace("./deploy", $"{DocsPage.Repository}/artifacts/old-chart/deploy")
             .Replace(":current", $":old {Release.SmallMachine}");
-        await release.StepAsync("install 0.6.0", () => shell.RunAsync(install));
+        await release.StepAsync("install 0.7.0", () => shell.RunAsync(install));
         await shell.RunAsync("kvnode cluster-key client kv.key --user root");
         var voters = await release.VotersAsync(3);
-        await AssertVersionAsync(shell, "0.6.0");
+        await AssertVersionAsync(shell, "0.7.0");
 
         await release.UnderLoadAsync(3, () => release.StepAsync("upgrade", release.UpgradeAsync));
 

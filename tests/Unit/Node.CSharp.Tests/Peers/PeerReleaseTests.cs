@@ -2,6 +2,7 @@ using System.Net;
 using Harness;
 using Kv.Core.Apply;
 using Kv.Node.Peers;
+using Microsoft.AspNetCore.Http;
 using Xunit;
 
 namespace Kv.Node.Tests.Peers;
@@ -15,21 +16,20 @@ public sealed class PeerReleaseTests
         bool sendsHeader)
     {
         await using var sender = await TestMember.StartAsync(1);
-        sender.Release = sendsHeader ? "0.6.0" : "0.5.0";
+        sender.Release = sendsHeader ? "0.7.0" : "0.6.0";
 
-        var (status, reason) = await OpenStreamAsync(sender, sendsHeader ? "0.5.0" : null);
+        var (status, reason) = await OpenStreamAsync(sender, sendsHeader ? "0.6.0" : null);
 
         Assert.Equal(HttpStatusCode.PreconditionFailed, status);
-        Assert.Matches("^member 1 runs Kv 0.5.0, .*upgrade all members to 0.6.0 first$", reason);
+        Assert.Matches("^member 1 runs Kv 0.6.0, .*upgrade all members to 0.7.0 first$", reason);
     }
 
     [Fact]
     public async Task A_member_of_the_previous_release_is_admitted()
     {
         await using var sender = await TestMember.StartAsync(1);
-        sender.Release = "0.6.0";
 
-        Assert.Equal((HttpStatusCode.NoContent, ""), await OpenStreamAsync(sender, header: null));
+        Assert.Equal((HttpStatusCode.NoContent, ""), await OpenStreamAsync(sender, header: "0.7.0"));
     }
 
     [Fact]
@@ -38,6 +38,16 @@ public sealed class PeerReleaseTests
         await using var sender = new TestMember(1);
 
         Assert.Equal((HttpStatusCode.NoContent, ""), await OpenStreamAsync(sender, header: null));
+    }
+
+    [Fact]
+    public void Only_a_node_that_names_its_release_may_join()
+    {
+        var http = new DefaultHttpContext();
+        Assert.EndsWith("0.7.0 or later: upgrade the node that joins", PeerRelease.FindJoinRefusal(http));
+
+        http.Request.Headers[PeerHeaders.Release] = "0.7.0";
+        Assert.Null(PeerRelease.FindJoinRefusal(http));
     }
 
     /// <summary>Sends an empty message stream to a new member 2, and returns the response.</summary>
