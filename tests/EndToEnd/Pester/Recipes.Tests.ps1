@@ -1,5 +1,4 @@
 # Runs the scripts of docs/recipes.md and of the README as they are printed, in strict mode, against three members.
-# ExecTests in Ctl.CSharp.Tests runs the recipe for kvctl.
 
 BeforeAll {
     . "$PSScriptRoot/common.ps1"
@@ -93,6 +92,24 @@ Describe 'The recipes' {
         ./6.ps1 | Select-Object -First 2 | Should -Be 1, 9
     }
 
+    It 'list a backend that registers with a time to live, until it expires' -Tag Extended {
+        Set-Content reload.ps1 @'
+(Get-Content -Raw web.json | ConvertFrom-Json).backends.psobject.Properties.Name -join ' '
+Get-KvKey web/backends/ -Prefix | Where-Object LeaseId | Remove-KvLease
+'@
+        Set-KvKey web/backends/fixed 10.0.0.1
+        Set-KvKey web/backends/registered 10.0.0.2 -TimeToLive 1h
+        ./6.ps1 | Select-Object -First 2 | Should -Be 'fixed registered', fixed
+    }
+
+    It 'run a program with keys as its environment' -Tag Unix {
+        Set-KvKey env/DB_HOST db1
+        Set-Content server '#!/bin/sh', 'echo "$DB_HOST $1"'
+        chmod +x server
+        Set-Content exec.sh ([regex]::Match($page, '(?s)```sh\r?\n(.*?)```').Groups[1].Value)
+        env "PATH=$(Split-Path (Get-Module Kv).ModuleBase)/kvnode:$env:PATH" sh exec.sh | Should -Be 'db1 --url=http://db:80'
+    }
+
     It 'work with pwsh -File: <_>' -Tag Core, Extended -ForEach '1.ps1 begin 43;1.ps1 deploy 43;1.ps1 end 43', '3.ps1', '7.ps1', '9.ps1' {
         foreach ($command in $_.Split(';')) { Invoke-File $command.Split(' ') | Select-Object -Last 1 | Should -Be 'exit 0' }
     }
@@ -108,16 +125,21 @@ Describe 'The recipes' {
     }
 
     It 'promote settings with a preview and undo' -Tag Extended {
-        New-KvCluster dev -Count 1 | Start-KvNode
+        New-KvCluster dev -Count 3 | Start-KvNode
         try {
-            Set-KvKey app/new 1 -Connection (Connect-KvCluster dev -NoDefault)
+            $dev = Connect-KvCluster dev -NoDefault
+            Set-KvKey app/new 1 -Connection $dev
+            Set-KvKey app/worker 1 -TimeToLive 1h -Connection $dev
             Set-KvKey app/old 1
             ./5.ps1 -To spec 6> $null | ForEach-Object { "$_" } | Should -Be 'Added app/new', 'Removed app/old'
             (Get-KvKey app/*).Key | Should -Be app/old
             1..2 | ForEach-Object { ./5.ps1 -To spec -Apply 6> $null }
             (Get-KvKey app/*).Key | Should -Be app/new
+            Set-KvKey app/unrelated 1
             ./5.ps1 -To spec -Undo 6> $null
-            (Get-KvKey app/*).Key | Should -Be app/old
+            (Get-KvKey app/*).Key | Should -Be app/old, app/unrelated
+            { ./5.ps1 -To spec -Undo 6> $null } | Should -Throw -ErrorId 'KvConflict*'
+            (Get-KvKey app/*).Key | Should -Be app/old, app/unrelated
         }
         finally { Remove-SpecCluster dev }
     }
@@ -144,28 +166,47 @@ Describe 'The recipes' {
     }
 }
 
-Describe 'The quick start of the README' {
-    It 'works as written' -Tag Extended {
+Describe 'The README' {
+    It 'works from top to bottom' -Tag Extended {
         $root = Convert-Path "$PSScriptRoot/../../.."
-        $section = [regex]::Match((Get-Content -Raw "$root/README.md"), '(?s)## Quick start.*?\n## ').Value
-        $blocks = [regex]::Matches($section, '(?s)```powershell\r?\n(.*?)```') | ForEach-Object { $_.Groups[1].Value }
-        $blocks | Should -HaveCount 2
+        # The remoting tests run the block that installs three machines.
+        $blocks = [regex]::Matches((Get-Content -Raw "$root/README.md"), '(?s)```powershell\r?\n(.*?)```') |
+            ForEach-Object { $_.Groups[1].Value } | Where-Object { $_ -notmatch 'New-PSSession' }
+        $blocks | Should -HaveCount 6
 
         # Another server may have the default port, so a member of the shared cluster takes its place.
         $blocks[0] | Should -BeLike '*127.0.0.1:2379*'
-        $code = "$blocks".Replace('127.0.0.1:2379', ([uri] (Get-KvNode spec-n1).ClientUrl).Authority)
+        $code = @(
+            "Set-StrictMode -Version Latest; Set-Location '$root'"
+            $blocks[0].Replace('127.0.0.1:2379', ([uri] (Get-KvNode spec-n1).ClientUrl).Authority)
+            "Set-Location '$((New-Item "$TestDrive/readme" -ItemType Directory).FullName)'"
+            $blocks[1..4]
+            # The last block removes the cluster, so read the results before it.
+            '$demo = Connect-KvCluster demo -NoDefault'
+            '"keys: $((Get-KvKey -Connection $demo).Key)"'
+            '"changes: $(@(Get-KvChange app/ -Connection $demo).Count)"'
+            $blocks[5]
+        )
         # A new user has no such variable, which would outrank the local cluster.
         $endpoints, $env:ETCDCTL_ENDPOINTS = $env:ETCDCTL_ENDPOINTS, $null
-        try { $output = Invoke-Script "Set-StrictMode -Version Latest; `$ErrorActionPreference = 'Stop'; Set-Location '$root'; $code" }
+        try { $output = Invoke-Script ($code -join "`n") }
         finally {
             $env:ETCDCTL_ENDPOINTS = $endpoints
             $left = Get-KvNode demo-*
             Remove-SpecCluster demo
         }
 
-        $output | Where-Object { $_ -is [string] } | Should -BeNullOrEmpty
+        # The ids of errors would also be strings.
+        $output | Where-Object { $_ -is [string] } | Should -Be 'keys: kv-tasks/report/record last-report', 'changes: 2'
         ($output | Where-Object { $_ -is [Kv.PowerShell.Model.KvKey] }).Value | Should -Be hello
         ($output | Where-Object { $_ -is [Kv.PowerShell.Model.KvMember] }).Name | Sort-Object | Should -Be demo-n1, demo-n2, demo-n3
         $left | Should -BeNullOrEmpty
+    }
+}
+
+Describe 'The manual' -Tag NotOnWine {
+    It 'never undoes the latest change, which may be that of someone else' {
+        $pages = Get-Item ('README.md', 'docs/*.md', 'PSModule/Help/*.md' -replace '^', "$PSScriptRoot/../../../")
+        $pages | Select-String 'Get-KvChange[^|]*\| Select-Object -First 1 \| Undo-KvChange' | Should -BeNullOrEmpty
     }
 }
