@@ -72,9 +72,10 @@ public sealed partial class DocsTests(SharedServer shared)
         #region changes
         var settings = new Dictionary<string, KvValue> { ["host"] = "db2", ["port"] = "5432" };
         await kv.SyncPrefixAsync("shop/", settings, new() { Comment = "ticket 4711" });
-        var changes = kv.GetChangesAsync("shop/");                      // newest first
-        await kv.UndoAsync(await changes.FirstAsync(one => one.Record.Comment == "ticket 4711"));
+        var history = kv.GetChangesAsync("shop/");                      // newest first
+        await kv.UndoAsync(await history.FirstAsync(one => one.Record.Comment == "ticket 4711"));
         #endregion
+        var last = await kv.GetChangesAsync("shop/").LastAsync();
         Assert.Equal(("ticket 4711", 2), (last.Record.Comment, last.Changes.Count));
         Assert.Null(await kv.GetAsync("shop/host"));
         await kv.PutAsync("task/1", "free");
