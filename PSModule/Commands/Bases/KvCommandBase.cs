@@ -256,8 +256,9 @@ public abstract class KvCommandBase : PSCmdlet, IDisposable
     }
 
     /// <summary>True if the failure ends the script whatever -ErrorAction says. Scripts pass -ErrorAction to
-    /// a lookup because they expect a missing key, not an outage.</summary>
-    private protected virtual bool EndsScript(KvException failure) => IsLookup && failure.IsUnanswered;
+    /// a lookup because they expect a missing key, not an outage or an invalid pattern.</summary>
+    private protected virtual bool EndsScript(KvException failure) =>
+        IsLookup && (failure.IsUnanswered || failure.ErrorId == KvErrorId.ArgumentInvalid);
 
     [DoesNotReturn]
     private protected void End(KvException failure, object? target)
