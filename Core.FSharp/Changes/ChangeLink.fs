@@ -62,7 +62,12 @@ module ChangeLinks =
     let split (author: Author) : struct (string * ChangeLink) =
         let stored = author.Comment
         let mark = stored.LastIndexOf Mark
-        let link = if mark < 0 then None else parse (stored.Substring(mark + 1))
+
+        let link =
+            if mark < 0 then
+                None
+            else
+                parse (stored.Substring(mark + 1))
 
         match link with
         | Some found -> struct (stored.Substring(0, mark), found)

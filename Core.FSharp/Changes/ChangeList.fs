@@ -251,7 +251,8 @@ type private ChangeSearch(space: Keyspace, records: RevisionRecords, request: Li
                 )
                 |> ignore
 
-                isOpen <- rows.Count = 0 || not (isRequested row.ModRevision) || addRevision page rows
+                isOpen <-
+                    rows.Count = 0 || not (isRequested row.ModRevision) || addRevision page rows
 
         page
 
