@@ -18,7 +18,7 @@ internal sealed partial class ChangePlanner
         };
 
         // A comparison cannot read a past revision.
-        if (revision == 0 && remove.Filter is null && !range.Overlaps(TaskKeys.All))
+        if (revision == 0 && remove is { Filter: null, IsReviewed: false } && !range.Overlaps(TaskKeys.All))
         {
             var found = await client.SendAsync(survey, call).ConfigureAwait(false);
             if (found.Succeeded)
@@ -41,6 +41,7 @@ internal sealed partial class ChangePlanner
         (await ReadNamedAsync(remove).ConfigureAwait(false)).ForEach(removal.AddKey);
         byte[]? start = remove.Range.Key;
         var (last, count) = (start, 0L);
+        List<KeyValue> outline = [];
         var pager = _reader.Pager(remove.Range with { KeysOnly = !remove.ReturnsKeys });
         while (await OwnKeys.ReadPageAsync(client, pager, call).ConfigureAwait(false) is { } page)
         {
@@ -70,6 +71,11 @@ internal sealed partial class ChangePlanner
                     removal.OwnKeysLeftOut++;
                 }
 
+                if (remove.IsReviewed)
+                {
+                    Outline(row);
+                }
+
                 last = row.Key;
             }
         }
@@ -77,7 +83,27 @@ internal sealed partial class ChangePlanner
         var rest = remove.Range with { Key = last };
         EndRange(rest.Overlaps(TaskKeys.All) ? [.. last, 0] : rest.RangeEnd!);
         (removal.Revision, removal.Header) = (pager.Revision, pager.Header!);
+        if (remove.IsReviewed)
+        {
+            var compared = new ComparedKeys([remove.Range], [], outline, pager.Revision, IsCompared);
+            removal.Unchanged = compared.ExactConditions([], []);
+        }
+
         return removal;
+
+        bool IsCompared(KeyValue row) => row.Lease == 0 && IsSelected(remove, row);
+
+        // The conditions depend only on the first and the last key of each run of compared keys.
+        void Outline(KeyValue row)
+        {
+            var end = outline.Count;
+            if (end >= 2 && IsCompared(row) && IsCompared(outline[end - 1]) && IsCompared(outline[end - 2]))
+            {
+                outline.RemoveAt(end - 1);
+            }
+
+            outline.Add(row);
+        }
 
         void EndRange(byte[] end)
         {

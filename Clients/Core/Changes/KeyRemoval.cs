@@ -27,6 +27,9 @@ internal sealed class KeyRemoval(RemoveIntent intent)
     /// revision reads no keys.</summary>
     public List<KeyValue> Listed { get; } = [];
 
+    /// <summary>The conditions that no permanent key of a reviewed range has been added or written.</summary>
+    public List<Compare> Unchanged { get; set; } = [];
+
     /// <summary>The conditions that no key of a reviewed range has been deleted.</summary>
     public KeyCount[] Counts => intent.IsReviewed ? [.. _ranges] : [];
 
@@ -69,7 +72,7 @@ internal sealed class KeyRemoval(RemoveIntent intent)
         List<Compare> conditions = [.. _ranges.Select(range => IsPermanent(range.Key, range.RangeEnd))];
         if (intent.IsReviewed)
         {
-            conditions.AddRange(_ranges.Select(one => Compare.NotNewer(one.Key, one.RangeEnd, Revision)));
+            conditions.AddRange(Unchanged);
             var permanent = _named.Where(row => row.Lease == 0);
             conditions.AddRange(permanent.Select(row => Compare.ModifiedAt(row.Key, row.ModRevision)));
         }
