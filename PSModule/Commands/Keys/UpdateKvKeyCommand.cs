@@ -77,7 +77,7 @@ public sealed class UpdateKvKeyCommand : KvConnectedCommandBase, ICommented
             throw KvValueException.Conflict("-AsText and -AsJson cannot be used together.");
         }
 
-        if (!ShouldProcess($"key '{Key}'", "Update"))
+        if (LeavesOut(PipedItem) || !ShouldProcess($"key '{Key}'", "Update"))
         {
             return;
         }
