@@ -15,9 +15,9 @@ internal sealed record ItemPath(
     public const string ProviderName = "KvStore";
     public const string Qualifier = $@"Kv\{ProviderName}::";
 
-    /// <summary>True for one of Kv's own keys that a read of many keys has returned, which commands that
-    /// write leave out. Its path has .own before .key.</summary>
-    public bool IsLeftOut { get; init; }
+    /// <summary>True if a read of many keys has returned this key, and it may be one of Kv's own, which
+    /// commands that write leave out. Its path has .own before .key.</summary>
+    public bool MayBeOwn { get; init; }
 
     public bool IsRoot => Names.Length == PrefixLength;
 
@@ -63,7 +63,7 @@ internal sealed record ItemPath(
         var (isFolderOnly, isKeyOnly) = (KvPath.EndsWithSlash(path), head.Last() == "key");
         return new(head[0], prefix.Length, [.. prefix, .. resolved], isFolderOnly, isKeyOnly)
         {
-            IsLeftOut = head.Contains("own"),
+            MayBeOwn = head.Contains("own"),
         };
     }
 
@@ -74,7 +74,7 @@ internal sealed record ItemPath(
 
     public override string ToString()
     {
-        var marks = (IsLeftOut ? ".own" : "") + (IsKeyOnly ? ".key" : "");
+        var marks = (MayBeOwn ? ".own" : "") + (IsKeyOnly ? ".key" : "");
         return KvPath.Join([$"{Token}.{PrefixLength}{marks}", .. Names]) + (IsFolderOnly ? "/" : "");
     }
 }

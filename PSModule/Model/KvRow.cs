@@ -58,13 +58,17 @@ public abstract class KvRow : KvClusterItem
     internal byte[] RawKey => _row.Key;
 
     /// <summary>A path that means this key from any location.</summary>
-    internal string KeyPath => (ItemPath.OfKey(Origin, _row.Key) with { IsLeftOut = IsLeftOut }).Qualified;
+    internal string KeyPath => (ItemPath.OfKey(Origin, _row.Key) with { MayBeOwn = MayBeOwn }).Qualified;
 
     internal bool IsClaim => LockQueue.IsClaim(_row);
 
     /// <summary>True for one of Kv's own keys that a read of many keys has returned. A command that writes
     /// leaves it out, as if it had selected the keys itself.</summary>
     internal bool IsLeftOut => !IsNamed && OwnKeys.Contains(_row);
+
+    /// <summary>True if the key is left out, or if only its stored value can show that. The value that
+    /// -KeysOnly omits can be the only sign of a claim.</summary>
+    internal bool MayBeOwn => IsLeftOut || (!IsNamed && !HasValue && LeaseId != 0);
 
     /// <summary>True if the key was read by its exact name.</summary>
     internal bool IsNamed { get; init; }

@@ -174,7 +174,8 @@ public sealed partial class KvStoreProvider : NavigationCmdletProvider, IContent
         var item = ItemPath.Parse(path);
         try
         {
-            if (!item.IsLeftOut)
+            // A claim that has been released since the read must not be written again.
+            if (!item.MayBeOwn || (Row(item) is { } row && !OwnKeys.Contains(row)))
             {
                 write(item);
             }

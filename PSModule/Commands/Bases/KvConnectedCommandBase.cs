@@ -235,7 +235,7 @@ public abstract class KvConnectedCommandBase : KvCommandBase
     /// <inheritdoc cref="KvRow.IsLeftOut"/>
     private protected bool LeavesOut(object? item)
     {
-        if (item is not KvRow { IsLeftOut: true } row)
+        if (item is not KvRow { MayBeOwn: true } row || !(row.IsLeftOut || IsStoredClaim(row)))
         {
             return false;
         }
@@ -243,6 +243,13 @@ public abstract class KvConnectedCommandBase : KvCommandBase
         WriteVerbose($"Left out '{row.KeyText}', which belongs to a lock, an election or a task.");
         return true;
     }
+
+    private bool IsStoredClaim(KvRow row) => EndOnFailure(row, () =>
+    {
+        var read = new RangeRequest { Key = row.RawKey };
+        var stored = Send((client, call) => (row.Origin?.Client ?? client).RangeAsync(read, call));
+        return stored.Kvs.Any(OwnKeys.Contains);
+    });
 
     /// <summary>Asks for confirmation, and then sends a change. Returns false if the user declines.</summary>
     private protected bool ConfirmAndSend(string target, string action, string path, object request)
