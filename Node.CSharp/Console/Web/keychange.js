@@ -162,18 +162,25 @@ export function deleteKey(key, row, signal) {
   }, signal);
 }
 
-/** Deletes all keys with a prefix. */
+/** Deletes the keys with a prefix, except for Kv's own. */
 export function deleteFolder(prefix, signal) {
   return proposePlan('Delete many keys', {
     order: () => ({ action: 'Delete', key: btoa(prefix) }),
-    what: ({ deleted }) => 'This deletes '
-      + (deleted === 1 ? 'the only key that begins' : `all ${showCount(deleted, 'key')} that begin`)
-      + ` with “${label(prefix)}”, in one revision.`,
+    what: previewed => `This deletes ${showDeleted(previewed)} with “${label(prefix)}”, in one revision.`,
     lines: () => deleteFolderLines(prefix),
     done: ({ deleted }) => `${showCount(deleted, 'key')} deleted.`,
     button: 'Delete',
     isDangerous: true,
   }, signal);
+}
+
+/** Says "all" and "only" only if the folder has none of Kv's own keys, which stay. */
+function showDeleted({ deleted, ownKeys }) {
+  if (deleted === 1) {
+    return ownKeys > 0 ? '1 key that begins' : 'the only key that begins';
+  }
+
+  return `${ownKeys > 0 ? '' : 'all '}${showCount(deleted, 'key')} that begin`;
 }
 
 /** Reads a key at a revision (0 means the latest): { value, modRevision, createRevision, version, lease }, or null. */

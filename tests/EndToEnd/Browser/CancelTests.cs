@@ -15,7 +15,7 @@ public sealed class CancelTests(Store store) : IClassFixture<Store>
         await Chromium.VisitAsync(store.Page("keys?folder=export/"), async page =>
         {
             await page.GetByRole(AriaRole.Button, new() { Name = "Export", Exact = true }).ClickAsync();
-            var held = await CancelDuringAsync(page, "Export", "/v3/kv/range", "\"limit\":\"1000\"");
+            var held = await CancelDuringAsync(page, "Export", "/console/api/export", "\"keysOnly\":false");
 
             await Eventually.Holds(() => held.Request.Failure is not null, "the end of the request");
             await Expect(page.Locator(".notices")).ToBeEmptyAsync();

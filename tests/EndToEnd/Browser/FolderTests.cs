@@ -57,7 +57,7 @@ public sealed class FolderTests(Store store) : IClassFixture<Store>
         {
             await page.Locator(".details").ChooseAsync("Rename");
             await page.GetByLabel("New name").FillAsync("moved/");
-            await Expect(page.GetByRole(AriaRole.Dialog)).ToContainTextAsync("elections are left out");
+            await Expect(page.GetByRole(AriaRole.Dialog)).ToContainTextAsync("and tasks are left out");
             await page.DialogButton("Rename").ClickAsync();
             await Expect(page.Locator(".details h2")).ToHaveTextAsync("moved/");
             Assert.Equal((2, 2), ((await CountAsync("held/")).Keys, (await CountAsync("moved/")).Keys));
@@ -69,20 +69,22 @@ public sealed class FolderTests(Store store) : IClassFixture<Store>
     }
 
     [Fact]
-    public async Task An_export_and_a_copy_of_the_past_skip_expiring_keys_and_count_them()
+    public async Task An_export_has_expiring_keys_but_no_claims_and_a_copy_of_the_past_has_neither()
     {
         var revision = await FillWithLeasesAsync("mixed/", 0x52);
         await Chromium.VisitAsync(store.Page($"keys?folder=mixed/&revision={revision}"), async page =>
         {
             await page.GetByRole(AriaRole.Button, new() { Name = "Export", Exact = true }).ClickAsync();
-            await Expect(page.Locator(".what")).ToContainTextAsync("This saves 1 key in");
-            await Expect(page.Locator(".what")).ToContainTextAsync("leaves out 3 keys with a lease");
-            await Expect(page.Locator(".planned li")).ToHaveTextAsync(["mixed/1"]);
+            await Expect(page.Locator(".what")).ToContainTextAsync("This saves 2 keys in");
+            await Expect(page.Locator(".what")).ToContainTextAsync("and tasks are left out");
+            await Expect(page.Locator(".planned li")).ToHaveTextAsync(["mixed/1", "mixed/session"]);
             var download =
                 await page.RunAndWaitForDownloadAsync(() => page.DialogButton("Export").ClickAsync());
-            await Expect(page.GetByText("1 key exported. 1 expiring key is skipped.")).ToBeVisibleAsync();
+            await Expect(page.GetByText("2 keys exported.")).ToBeVisibleAsync();
             var lines = await File.ReadAllLinesAsync(await download.PathAsync());
-            Assert.Equal(["""{"key":"mixed/1","value":"data"}"""], lines[1..^1]);
+            Assert.Equal(
+                ["""{"key":"mixed/1","value":"data"}""", """{"key":"mixed/session","value":"expires"}"""],
+                lines[1..^1]);
 
             var dialog = page.GetByRole(AriaRole.Dialog);
             await page.Locator(".details").ChooseAsync("Copy to");
@@ -205,7 +207,7 @@ public sealed class FolderTests(Store store) : IClassFixture<Store>
     }
 
     [Fact]
-    public async Task A_large_import_is_one_revision_keeps_leases_and_takes_the_folder_of_the_last_file()
+    public async Task A_large_import_is_one_revision_is_permanent_and_takes_the_folder_of_the_last_file()
     {
         await FillWithLeasesAsync("second/", 0x53);
         await Chromium.VisitAsync(store.Page("keys"), async page =>
@@ -220,7 +222,7 @@ public sealed class FolderTests(Store store) : IClassFixture<Store>
             Assert.Equal(before + 1, await store.RevisionAsync());
 
             await store.CallAsync("/v3/lease/revoke", new() { ["ID"] = $"{0x53}" });
-            Assert.Null(await store.GetAsync("second/session"));
+            Assert.Equal(new string('x', 2_000), await store.GetAsync("second/session"));
         });
 
         static FilePayload FileOf(string folder, int count)
@@ -239,7 +241,7 @@ public sealed class FolderTests(Store store) : IClassFixture<Store>
     }
 
     [Fact]
-    public async Task A_restore_lists_only_the_keys_that_it_writes_and_counts_the_skipped_ones()
+    public async Task A_restore_lists_only_the_keys_that_it_writes_and_revives_no_expired_key()
     {
         var revision = await FillWithLeasesAsync("ended/", 0x54);
         await store.CallAsync("/v3/lease/revoke", new() { ["ID"] = $"{0x54}" });
@@ -249,8 +251,64 @@ public sealed class FolderTests(Store store) : IClassFixture<Store>
             await page.Locator(".details").ChooseAsync("Restore");
             await Expect(page.Locator(".planned li")).ToHaveTextAsync(["changeended/1"]);
             await page.DialogButton("Restore").ClickAsync();
-            await Expect(page.Locator(".notices"))
-                .ToContainTextAsync("Folder partly restored. 3 expiring keys are skipped.");
+            await Expect(page.GetByText("Folder restored.")).ToBeVisibleAsync();
+            Assert.Equal(("data", 1), (await store.GetAsync("ended/1"), (await CountAsync("ended/")).Keys));
+        });
+    }
+
+    [Fact]
+    public async Task A_heartbeat_and_a_new_claim_do_not_block_a_restore()
+    {
+        var revision = await FillWithLeasesAsync("beating/", 0x55);
+        await store.PutAsync("beating/1", "wrong");
+        await Chromium.VisitAsync(store.Page($"keys?folder=beating/&revision={revision}"), async page =>
+        {
+            await page.Locator(".details").ChooseAsync("Restore");
+            await Expect(page.Locator(".planned li")).ToHaveTextAsync(["changebeating/1"]);
+            await PutLeasedAsync("beating/session", "alive", 0x55);
+            await PutLeasedAsync("beating/0/55", "", 0x55);
+            await page.DialogButton("Restore").ClickAsync();
+            await Expect(page.GetByText("Folder restored.")).ToBeVisibleAsync();
+            Assert.Equal("data", await store.GetAsync("beating/1"));
+            Assert.Equal("alive", await store.GetAsync("beating/session"));
+            Assert.NotNull(await store.GetAsync("beating/0/55"));
+        });
+    }
+
+    [Fact]
+    public async Task Deleting_a_folder_spares_its_held_locks()
+    {
+        await FillWithLeasesAsync("locked/", 0x56);
+        await Chromium.VisitAsync(store.Page("keys?folder=locked/"), async page =>
+        {
+            await page.Locator(".details").ChooseAsync("Delete");
+            await Expect(page.Locator(".planned li"))
+                .ToHaveTextAsync(["deletelocked/1", "deletelocked/session"]);
+            await Expect(page.Locator(".what")).ToContainTextAsync("This deletes 2 keys that begin");
+            await Expect(page.Locator(".what")).ToContainTextAsync("and tasks are left out");
+            await page.DialogButton("Delete").ClickAsync();
+            await Expect(page.GetByText("2 keys deleted.")).ToBeVisibleAsync();
+            Assert.Equal(2, (await CountAsync("locked/")).Keys);
+            Assert.Equal("anna", await store.GetAsync("locked/56"));
+        });
+    }
+
+    [Fact]
+    public async Task An_export_of_several_pages_has_each_key_once_and_no_record_of_a_task()
+    {
+        await store.FillAsync(12_000, i => $"kv-tasks/pages/{i:D5}");
+        await store.PutAsync("kv-tasks/pages/record", "{}");
+        await Chromium.VisitAsync(store.Page("keys?folder=kv-tasks/pages/"), async page =>
+        {
+            await page.GetByRole(AriaRole.Button, new() { Name = "Export", Exact = true }).ClickAsync();
+            await Expect(page.Locator(".what")).ToContainTextAsync("This saves 12,000 keys in");
+            // The file has the revision that the window has named.
+            await store.PutAsync("kv-tasks/pages/11999", "later");
+            var download =
+                await page.RunAndWaitForDownloadAsync(() => page.DialogButton("Export").ClickAsync());
+            var expected = Enumerable.Range(0, 12_000)
+                .Select(i => $$"""{"key":"kv-tasks/pages/{{i:D5}}","value":"{{i}}"}""");
+            Assert.Equal(expected, (await File.ReadAllLinesAsync(await download.PathAsync()))[1..^1]);
         });
     }
 
@@ -288,20 +346,21 @@ public sealed class FolderTests(Store store) : IClassFixture<Store>
     {
         await store.CallAsync("/v3/lease/grant", new() { ["ID"] = $"{lease}", ["TTL"] = "6000" });
         await store.PutAsync($"{folder}1", "data");
-        await PutAsync($"{lease:x}", "anna");
-        await PutAsync("session", "expires");
-        return await PutAsync("zone/7", "kv-lock; owner=run");
+        await PutLeasedAsync($"{folder}{lease:x}", "anna", lease);
+        await PutLeasedAsync($"{folder}session", "expires", lease);
+        return await PutLeasedAsync($"{folder}zone/7", "kv-lock; owner=run", lease);
+    }
 
-        async Task<string> PutAsync(string name, string value)
+    /// <summary>Returns the revision of the write.</summary>
+    private async Task<string> PutLeasedAsync(string key, string value, int lease)
+    {
+        var put = await store.CallAsync("/v3/kv/put", new()
         {
-            var put = await store.CallAsync("/v3/kv/put", new()
-            {
-                ["key"] = JsonClient.Base64(folder + name),
-                ["value"] = JsonClient.Base64(value),
-                ["lease"] = $"{lease}",
-            });
-            return $"{put["header"]!["revision"]}";
-        }
+            ["key"] = JsonClient.Base64(key),
+            ["value"] = JsonClient.Base64(value),
+            ["lease"] = $"{lease}",
+        });
+        return $"{put["header"]!["revision"]}";
     }
 
     /// <summary>Returns the number of keys in a folder, and the number of revisions that wrote them.</summary>
