@@ -1,0 +1,43 @@
+using System.Text.RegularExpressions;
+
+namespace Kv.Client.Tests.Rules;
+
+/// <summary>A command line of kvctl. Its variables have the same names as those of the scripts.</summary>
+internal sealed record KvctlRow(string Text, Effect Effect) : Row("kvctl", Text, Effect)
+{
+    public string Input { get; init; } = "";
+
+    public override string Command => Regex.Match(Text, "^[a-z]+( [a-z]+)?").Value;
+
+    public override async Task<Reply> RunAsync(RuleCluster cluster, Scene scene, Trial trial)
+    {
+        var relay = cluster.RelayOf(Surface);
+        var words = Text.Split(' ').Select(Expand).ToList();
+        if (trial.HasComment)
+        {
+            words.Insert(Command.Split(' ').Length, $"--comment={Scene.Comment}");
+        }
+
+        relay.Arm(scene, trial);
+        string[] flags = [$"--endpoints={relay.Url}", $"--user={trial.User}:{RuleCluster.Password}"];
+        var result = await KvCtl.TryWithInputAsync(Expand(Input), [.. flags, .. words]);
+        if (result.ExitCode != 0)
+        {
+            return new(result.Error);
+        }
+
+        // On a busy machine, kvctl reports that it is still connecting.
+        var warnings = Regex.Replace(result.Error, ".* does not respond; .*\n", "");
+        return result.Output.StartsWith("FAILURE", StringComparison.Ordinal)
+            ? new("The condition is false.") { Continues = true }
+            : new(Error: null) { Warnings = warnings };
+
+        string Expand(string text) => text
+            .Replace("$app", scene.App)
+            .Replace("$lease", $"{scene.Lease.Id:x}")
+            .Replace("$freeLock", scene.FreeLock)
+            .Replace("$newTask", scene.NewTask)
+            .Replace("$finishedTask", scene.FinishedTask)
+            .Replace("$program", Tools.KvCtl);
+    }
+}
