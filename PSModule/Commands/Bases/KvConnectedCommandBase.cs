@@ -18,7 +18,6 @@ public abstract class KvConnectedCommandBase : KvCommandBase
     private KvConnection? _used;
     private KvConnection? _default;
     private object? _usedFor;
-    private ClusterBackups? _backups;
     private HashSet<string> _typed = [];
 
     /// <summary>The connection to use, or the name of its cluster. By default, that of the
@@ -35,7 +34,7 @@ public abstract class KvConnectedCommandBase : KvCommandBase
     public virtual int TimeoutSec { get; set; }
 
     /// <summary>The connection for the current pipeline item.</summary>
-    private protected KvConnection Used
+    internal KvConnection Used
     {
         get
         {
@@ -52,12 +51,7 @@ public abstract class KvConnectedCommandBase : KvCommandBase
     /// cluster.</summary>
     private protected virtual bool FollowsInput => false;
 
-    private protected TimeSpan? GivenTimeout => TimeoutSec > 0 ? TimeSpan.FromSeconds(TimeoutSec) : null;
-
-    /// <summary>The backups of the current connection, which a command lists at most once.</summary>
-    private protected ClusterBackups Backups => _backups?.Connection == Used
-        ? _backups
-        : _backups = new(Used, Used == Session.Default, ListBackups);
+    internal TimeSpan? GivenTimeout => TimeoutSec > 0 ? TimeSpan.FromSeconds(TimeoutSec) : null;
 
     /// <summary>True if a connection may still arrive from the pipeline.</summary>
     private protected virtual bool AwaitsConnection => false;
@@ -196,11 +190,11 @@ public abstract class KvConnectedCommandBase : KvCommandBase
     }
 
     /// <summary>Sends a request and waits for the response.</summary>
-    private protected T Send<T>(Func<KvClient, KvCall, Task<T>> request) =>
+    internal T Send<T>(Func<KvClient, KvCall, Task<T>> request) =>
         Send(request, GivenTimeout ?? Used.OperationTimeout);
 
     /// <summary>Sends a request and waits for the response with this time limit.</summary>
-    private protected T Send<T>(Func<KvClient, KvCall, Task<T>> request, TimeSpan timeout)
+    internal T Send<T>(Func<KvClient, KvCall, Task<T>> request, TimeSpan timeout)
     {
         Session.FlushWrites();
         var call = NewCall(timeout);
@@ -261,73 +255,6 @@ public abstract class KvConnectedCommandBase : KvCommandBase
 
         Send((client, call) => client.SendAsync<Response>(path, request, isRepeatable: false, call));
         return true;
-    }
-
-    /// <summary>Checks a prefix before a command changes or exports its keys.</summary>
-    /// <exception cref="KvValueException">The prefix looks like the name of a folder, but also selects other
-    /// keys.</exception>
-    private protected void RequireFolder(KeyRange range, string separator = "/", long revision = 0)
-    {
-        if (range.FolderName is not { } name)
-        {
-            return;
-        }
-
-        try
-        {
-            if (Send((client, call) => client.FindOutsiderAsync(name, separator, revision, call)) is { } key)
-            {
-                throw KeyAdvice.BeyondFolder(name, separator, key);
-            }
-        }
-        catch (KvException denied) when (denied.ErrorId == KvErrorId.PermissionDenied)
-        {
-            denied.Advice = $"To select only the folder, write '{name}{separator}'.";
-            throw;
-        }
-    }
-
-    private protected BackupListing[]? ListBackups() =>
-        Send((client, call) => client.ListBackupsAsync(call), GivenTimeout ?? BackupListingCalls.Timeout);
-
-    /// <summary>Reads the keys of a range page by page, all at the same revision.</summary>
-    /// <param name="request">The range.</param>
-    /// <param name="limit">The maximum number of keys, or 0 for no limit.</param>
-    private protected IEnumerable<KeyValue> Rows(RangeRequest request, long limit = 0)
-    {
-        var pager = new RangePager(Used.Client.Core, request with { Limit = limit });
-        while (Send((_, call) => pager.NextAsync(call)) is { } page)
-        {
-            foreach (var row in page)
-            {
-                yield return row;
-            }
-        }
-    }
-
-    /// <summary>Gives up a lock or leadership, and returns whether it was still held. If the request fails,
-    /// the renewals end all the same.</summary>
-    private protected bool Release(Claim claim)
-    {
-        try
-        {
-            var wasHeld = claim.IsReleased || Send((_, call) => claim.IsHeldAsync(call));
-            Send((client, call) => OwnerLock.ReleaseAsync(client.Core, claim.Entry, call));
-            return wasHeld;
-        }
-        finally
-        {
-            claim.Release(WriteVerbose, Stop);
-        }
-    }
-
-    /// <summary>Warns about the oldest key in a queue that is not a claim.</summary>
-    private protected void WarnOfBlocker(LockState queue)
-    {
-        if (queue.Blockers.Count > 0)
-        {
-            WriteWarning(Printable.Line(queue.DescribeBlocker(queue.Blockers[0])));
-        }
     }
 
     /// <summary>Writes the messages that requests have added since the last call.</summary>

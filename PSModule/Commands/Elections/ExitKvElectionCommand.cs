@@ -24,7 +24,7 @@ public sealed class ExitKvElectionCommand : KvConnectedCommandBase
     protected override void ProcessRecord() => ForEach(InputObject, candidacy =>
     {
         UseHolderOf(candidacy);
-        if (ShouldProcess($"election '{candidacy.Name}'", "Resign") && !Release(candidacy.Claim))
+        if (ShouldProcess($"election '{candidacy.Name}'", "Resign") && !this.Release(candidacy.Claim))
         {
             throw KvConnectionException.LeaseLost(
                 $"The leadership of '{candidacy.Name}' was lost before this session resigned.");

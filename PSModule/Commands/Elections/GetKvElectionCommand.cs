@@ -24,7 +24,7 @@ public sealed class GetKvElectionCommand : KvConnectedCommandBase
     {
         var keys = Used.Client.Queue(name);
         var queue = keys.StateOf(Send((_, call) => keys.ReadFirstAsync(call)) is { } first ? [first] : []);
-        WarnOfBlocker(queue);
+        this.WarnOfBlocker(queue);
         if (queue.Holders.Count == 0)
         {
             var text = Printable.Line($"The election '{name}' has no leader. {queue.DescribeWait()}".Trim());

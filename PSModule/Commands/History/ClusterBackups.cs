@@ -3,6 +3,7 @@ using System.IO;
 using Kv.Node.Options;
 using Kv.PowerShell.Client;
 using Kv.PowerShell.Errors;
+using Kv.PowerShell.Local;
 using Kv.PowerShell.Model;
 using Kv.PowerShell.Remote;
 
@@ -50,4 +51,14 @@ internal sealed class ClusterBackups(KvConnection connection, bool isDefault, Fu
         HasSavedKey = SavedKeyFile is not null,
         Connection = isDefault ? null : connection.ClusterName ?? string.Empty,
     };
+
+    /// <summary>Returns the backups of a command's current connection, which it lists at most once.</summary>
+    /// <param name="known">The previous result for this command.</param>
+    public static ClusterBackups Of(KvConnectedCommandBase command, ClusterBackups? known) =>
+        known?.Connection == command.Used
+            ? known
+            : new(command.Used, command.Used == KvSession.Current?.Default, () => List(command));
+
+    public static BackupListing[]? List(KvConnectedCommandBase command) => command.Send(
+        (client, call) => client.ListBackupsAsync(call), command.GivenTimeout ?? BackupListingCalls.Timeout);
 }

@@ -56,6 +56,6 @@ public sealed class CompareKvRevisionCommand : KvConnectedCommandBase
     private IEnumerable<KeyValue> Rows(long revision)
     {
         var range = KeyRange.UserPrefix(Prefix);
-        return Rows(new RangeRequest { Key = range.Start, RangeEnd = range.End, Revision = revision });
+        return this.Rows(range.ToRequest() with { Revision = revision });
     }
 }

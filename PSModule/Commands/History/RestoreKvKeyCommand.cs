@@ -24,6 +24,8 @@ public sealed class RestoreKvKeyCommand : ChangeCommandBase
     /// <summary>The state that was read for the current key; null if the parameters say it all.</summary>
     private string? _point;
 
+    private ClusterBackups? _backups;
+
     /// <summary>The key, or a folder if it ends in '/'. No wildcards.</summary>
     [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
     [ValidateNotNullOrEmpty]
@@ -73,6 +75,8 @@ public sealed class RestoreKvKeyCommand : ChangeCommandBase
     /// <summary>Returns the added, changed and removed keys. -WhatIf always does.</summary>
     [Parameter]
     public SwitchParameter PassThru { get; set; }
+
+    private ClusterBackups Backups => _backups = ClusterBackups.Of(this, _backups);
 
     private DateTime? Time => ParameterSetName == ByTime ? AsOf : null;
 
@@ -130,7 +134,7 @@ public sealed class RestoreKvKeyCommand : ChangeCommandBase
         {
             var revision = ParameterSetName == ByTime ? Send((client, call) => client.RevisionAtAsync(AsOf, call)) : Revision;
             _point = ParameterSetName == ByTime ? FormattableString.Invariant($"revision {revision}") : null;
-            return [.. Rows(new RangeRequest { Key = range.Start, RangeEnd = range.End, Revision = revision })];
+            return [.. this.Rows(range.ToRequest() with { Revision = revision })];
         }
         catch (KvException gone) when (gone.ErrorId is KvErrorId.TimeUnknown or KvErrorId.RevisionCompacted)
         {

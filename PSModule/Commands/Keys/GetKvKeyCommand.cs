@@ -15,6 +15,7 @@ public sealed class GetKvKeyCommand : KeySelectionCommandBase
 {
     private long _revision;
     private KvConnection? _resolvedFor;
+    private ClusterBackups? _backups;
 
     /// <summary>The keys, with the wildcards * and ?, or with -Prefix their prefixes. Case-sensitive. For
     /// piped keys, see about_Kv.</summary>
@@ -151,14 +152,15 @@ public sealed class GetKvKeyCommand : KeySelectionCommandBase
         if (MyInvocation.BoundParameters.ContainsKey(nameof(AsOf))
             && failure.ErrorId is KvErrorId.TimeUnknown or KvErrorId.RevisionCompacted)
         {
-            failure.Advice = Backups.AdviceFor(AsOf, range ?? Ranges().FirstOrDefault()).ForRead();
+            _backups = ClusterBackups.Of(this, _backups);
+            failure.Advice = _backups.AdviceFor(AsOf, range ?? Ranges().FirstOrDefault()).ForRead();
         }
     }
 
     private void Read(KeyRange range)
     {
         // With a filter, the server does not know which keys match, so the limit applies here.
-        var rows = Rows(Request(range), range.Filter is null ? First : 0);
+        var rows = this.Rows(Request(range), range.Filter is null ? First : 0);
         var written = 0;
         foreach (var row in rows.Where(row => range.Matches(row.Key)))
         {
@@ -200,7 +202,7 @@ public sealed class GetKvKeyCommand : KeySelectionCommandBase
         request.KeysOnly = true;
         request.SortOrder = default;
         request.SortTarget = default;
-        return Rows(request).LongCount(row => range.Matches(row.Key));
+        return this.Rows(request).LongCount(row => range.Matches(row.Key));
     }
 
     private RangeRequest Request(KeyRange range)

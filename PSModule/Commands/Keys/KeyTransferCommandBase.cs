@@ -94,7 +94,7 @@ public abstract class KeyTransferCommandBase : ChangeCommandBase
         if (Prefix)
         {
             var range = KeyRange.UserPrefix(Key, !IsPiped(nameof(Key)));
-            RequireFolder(range);
+            this.RequireFolder(range);
             (renaming, source) =
                 (new(range.Beginning, KvText.Encode(NewPrefix(range)), true), range.Description);
         }

@@ -82,7 +82,7 @@ public sealed class RemoveKvKeyCommand : KeySelectionCommandBase, ICommented
 
     private KeyValue[] RemoveMany(KeyRange range)
     {
-        RequireFolder(range);
+        this.RequireFolder(range);
         var intent = new RemoveIntent(range.ToRequest())
         {
             Filter = range.Filter is null ? null : range.Matches,

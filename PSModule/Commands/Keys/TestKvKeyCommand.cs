@@ -36,6 +36,6 @@ public sealed class TestKvKeyCommand : KeySelectionCommandBase
             Serializable = Serializable,
             KeysOnly = true,
         };
-        return Rows(request, range.Filter is null ? 1 : 0).Any(row => range.Matches(row.Key));
+        return this.Rows(request, range.Filter is null ? 1 : 0).Any(row => range.Matches(row.Key));
     }
 }

@@ -72,7 +72,7 @@ public sealed class GetKvLockCommand : KvConnectedCommandBase
 
     private void Write(string name, LockState queue)
     {
-        WarnOfBlocker(queue);
+        this.WarnOfBlocker(queue);
         foreach (var entry in queue.Entries)
         {
             WriteObject(new KvLockClaim(name, entry, queue.IsClaim(entry), queue.Holders.Contains(entry)));

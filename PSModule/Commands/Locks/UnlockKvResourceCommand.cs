@@ -76,7 +76,7 @@ public sealed class UnlockKvResourceCommand : KvConnectedCommandBase
             return;
         }
 
-        if (!Release(held.Claim))
+        if (!this.Release(held.Claim))
         {
             throw KvConnectionException.LeaseLost($"The lock '{held.Name}' was lost before it was released.");
         }

@@ -39,7 +39,7 @@ public sealed class GetKvBackupCommand : KvClusterCommandBase
 
     private void WritePeriods()
     {
-        if (ListBackups() is not { Length: > 0 } timeline)
+        if (ClusterBackups.List(this) is not { Length: > 0 } timeline)
         {
             // The status fails with its own reason if the cluster makes no backups.
             var destination = Send((client, call) => client.BackupStatusAsync(call)).Destination;

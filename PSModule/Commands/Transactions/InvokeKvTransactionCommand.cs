@@ -108,7 +108,7 @@ public sealed class InvokeKvTransactionCommand : KvConnectedCommandBase, ICommen
         UseOriginOf([then, otherwise]);
         foreach (var removal in then.Concat(otherwise).Where(static o => o.Type == KvOperationType.Remove))
         {
-            RequireFolder(removal.Range);
+            this.RequireFolder(removal.Range);
         }
 
         var isWriting = then.Concat(otherwise).Any(static o => o.Type != KvOperationType.Get);

@@ -106,7 +106,7 @@ public sealed class ExportKvKeyCommand : KvConnectedCommandBase
         var format = Format ?? (Directory.Exists(path) ? KvFileFormat.Folder : KeyFile.FormatOf(path));
         Try(path, () =>
         {
-            RequireFolder(range, Separator, Revision);
+            this.RequireFolder(range, Separator, Revision);
             WriteObject(Write(range, path, format));
         });
     }
