@@ -94,13 +94,13 @@ public sealed class RecipeTests(SharedServer server)
     public async Task The_nightly_task_passes_on_a_failure_or_a_loss_and_does_not_repeat_the_run()
     {
         await Assert.ThrowsAsync<IOException>(() => RunAsync(_ => throw new IOException("no printer")));
-        await _kv.DeletePrefixAsync("kv-tasks/report/");
+        await _kv.DeleteAsync("kv-tasks/report/record");
         await Assert.ThrowsAsync<KvLockLostException>(() => RunAsync(async lost =>
         {
             await _kv.UnlockAsync((await _kv.GetLockAsync("kv-tasks/report", lost)).Holders[0], default);
             await Task.Delay(Timeout.Infinite, lost);
         }));
-        await _kv.DeletePrefixAsync("kv-tasks/report/");
+        await _kv.DeleteAsync("kv-tasks/report/record");
         var results =
             await Task.WhenAll(Enumerable.Range(0, 3).Select(_ => RunAsync(_ => Task.CompletedTask)));
         // The next night may begin in between.

@@ -1,5 +1,6 @@
 using System.Text;
 using Harness;
+using Kv.Ctl.Tests.Comparison;
 using Xunit;
 
 namespace Kv.Ctl.Tests;
@@ -29,7 +30,7 @@ public sealed class LockLossTests(TwoStores servers)
         await _ctl.RunAsync("lock", "queue", "--owner=first", "--ttl=600");
         using var waiter = _ctl.Open("lock", "queue", "--ttl=600", "echo", "ran");
         await Eventually.Holds(async () => await _ctl.RunAsync("get", "queue/", "--prefix", "--count-only") == "2\n", "it waits");
-        await _ctl.RunAsync("del", "queue/", "--prefix");
+        await DeleteClaimsAsync("queue");
         Assert.Empty(await FailsAsync(waiter, "session expired"));
     }
 
@@ -54,7 +55,7 @@ public sealed class LockLossTests(TwoStores servers)
         using var holder = OpenScript(name, script);
         var descendant = await holder.LineAsync();
 
-        await _ctl.RunAsync("del", $"{name}/", "--prefix");
+        await DeleteClaimsAsync(name);
 
         await FailsAsync(holder, "the lock was lost while sh was running");
         Assert.False(Directory.Exists($"/proc/{descendant}"));
@@ -149,4 +150,14 @@ public sealed class LockLossTests(TwoStores servers)
 
     private RunningCommand OpenScript(string name, string script) =>
         _ctl.Open("lock", name, "--ttl=60", "--", "sh", "-c", script);
+
+    /// <summary>A prefix does not select claims, so this names each of them.</summary>
+    private async Task DeleteClaimsAsync(string name)
+    {
+        var keys = await _ctl.RunAsync("get", $"{name}/", "--prefix", "--keys-only");
+        var requests = keys.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(key => $"del {key}\n");
+        var input = $"\n{string.Concat(requests)}\n\n";
+        var (code, _, error) = await InProcess.RunAsync(input, [$"--endpoints={servers.KvUrl}", "txn"]);
+        Assert.True(code == 0, error);
+    }
 }

@@ -44,7 +44,8 @@ public sealed class TaskTests(TwoStores servers)
     public async Task A_mistake_is_named_before_anything_runs(
         string flag, string program, int code, string text)
     {
-        var result = await TaskAsync("run", "mistaken", Rarely, flag, "--", program);
+        string[] flags = flag.StartsWith("--schedule", StringComparison.Ordinal) ? [flag] : [Rarely, flag];
+        var result = await TaskAsync(["run", "mistaken", .. flags, "--", program]);
 
         Assert.Equal(code, result.ExitCode);
         Assert.Contains(text, result.Error, StringComparison.Ordinal);

@@ -25,7 +25,7 @@ Describe 'A lost lock' -Tag Extended {
         else { Set-Content $wrapper '#!/bin/sh', $child, 'exit 0'; chmod +x $wrapper }
         $ids = [Collections.Generic.List[int]]::new()
         try {
-            { Use-KvLock wrapped -StopOnLoss { & $wrapper } | ForEach-Object { $ids.Add($_); Remove-KvKey wrapped/* -Force } } |
+            { Use-KvLock wrapped -StopOnLoss { & $wrapper } | ForEach-Object { $ids.Add($_); Remove-KvKey (Get-KvKey wrapped/*).Key } } |
                 Should -Throw -ErrorId 'KvLeaseLost,*'
             $ids | Should -HaveCount 1
             Wait-Spec { -not (Get-Running $ids) }

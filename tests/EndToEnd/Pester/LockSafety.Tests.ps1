@@ -109,7 +109,7 @@ Describe 'A script block with a lock' -Tag Extended {
         $ids = [Collections.Generic.List[int]]::new()
         {
             Use-KvLock program { sh -c 'sleep 600 & echo $$ $!; wait' } |
-                ForEach-Object { $ids.AddRange([int[]] -split $_); Remove-KvKey program/* -Force }
+                ForEach-Object { $ids.AddRange([int[]] -split $_); Remove-KvKey (Get-KvKey program/*).Key }
         } | Should -Throw -ErrorId 'KvLeaseLost,*'
         $ids | Should -HaveCount 2
         Wait-Spec { -not (Get-Process -Id $ids -ErrorAction Ignore | Where-Object Path) }

@@ -93,7 +93,7 @@ Describe 'An administrator' {
         $record = @('kv-task 1', 'schedule; cron=0 1 * * *; zone=Europe/Berlin; machine=m; first=1; seen=1') + $runs -join "`n"
         1..1000 | ForEach-Object { [pscustomobject]@{ Key = "kv-tasks/many$_/record"; Value = $record } } | Set-KvKey
         $output = Get-KvTask many* -Verbose 4>&1
-        Remove-KvKey 'kv-tasks/many*' -Force
+        $null = Invoke-KvTransaction -Then (New-KvOperation Remove 'kv-tasks/many*' -Prefix)
         $output | Where-Object { $_ -is [Kv.PowerShell.Model.KvTask] -and $_.State -eq 'Missed' } | Should -HaveCount 1000
         @($output -like 'POST *').Count | Should -BeIn (2..8)
     }
