@@ -122,13 +122,17 @@ public sealed class GetKvKeyCommand : KeySelectionCommandBase
         }
     }
 
-    /// <summary>After a refused read, the next command of the pipeline would take the keys for
-    /// complete.</summary>
+    /// <summary>After a refused read, the next command of the pipeline would take the keys for complete. A
+    /// sync would even remove keys after a mistyped name, so only Ignore marks a key as optional.</summary>
     private protected override bool EndsScript(KvException failure)
     {
         var isLast = MyInvocation.PipelinePosition >= MyInvocation.PipelineLength;
         var isRefused = failure.Failure is not null && failure.ErrorId != KvErrorId.KeyNotFound;
-        return base.EndsScript(failure) || (isRefused && !(isLast && ToleratesErrors));
+        var isOptional = MyInvocation.BoundParameters.TryGetValue("ErrorAction", out var action)
+            && action is ActionPreference.Ignore;
+        return base.EndsScript(failure)
+            || (isRefused && !(isLast && ToleratesErrors))
+            || (Session.CompleteInputs > 0 && !isOptional);
     }
 
     private long ResolveRevision()

@@ -4,6 +4,7 @@ using System.Linq;
 using System.Management.Automation;
 using Kv.PowerShell.Client;
 using Kv.PowerShell.Errors;
+using Kv.PowerShell.Local;
 using Kv.PowerShell.Model;
 
 namespace Kv.PowerShell.Commands;
@@ -18,6 +19,7 @@ public sealed class SyncKvKeyCommand : KeyFileCommandBase
     private const string ByPlan = "Plan";
 
     private readonly PipedKeys _piped = new();
+    private KvSession? _reading;
 
     /// <summary>Keys from Get-KvKey, usually of another cluster. They must begin with -Prefix.</summary>
     [Parameter(Mandatory = true, ParameterSetName = ByRow, ValueFromPipeline = true)]
@@ -77,6 +79,12 @@ public sealed class SyncKvKeyCommand : KeyFileCommandBase
     protected override void BeginProcessing()
     {
         base.BeginProcessing();
+        if (MyInvocation.ExpectingInput)
+        {
+            _reading = Session;
+            _reading.CompleteInputs++;
+        }
+
         if (OutPlan is not null && !IsTyped(nameof(Prefix)))
         {
             const string Message =
@@ -127,6 +135,7 @@ public sealed class SyncKvKeyCommand : KeyFileCommandBase
     /// <inheritdoc/>
     protected override void EndProcessing()
     {
+        EndInput();
         if (Plan is not null)
         {
             return;
@@ -140,6 +149,19 @@ public sealed class SyncKvKeyCommand : KeyFileCommandBase
         {
             OrEnd(string.Join(", ", Files), SyncFiles);
         }
+    }
+
+    /// <inheritdoc/>
+    protected override void Dispose(bool disposing)
+    {
+        EndInput();
+        base.Dispose(disposing);
+    }
+
+    private void EndInput()
+    {
+        _reading?.CompleteInputs -= 1;
+        _reading = null;
     }
 
     private void OrEnd(string? target, Action act)

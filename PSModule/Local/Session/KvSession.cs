@@ -36,6 +36,10 @@ internal sealed class KvSession
     /// <summary>The access to the local cluster most recently started in this session, or null.</summary>
     public LocalAccess? LastStarted { get; set; }
 
+    /// <summary>The number of running commands that must receive every key that their pipeline
+    /// reads.</summary>
+    public int CompleteInputs { get; set; }
+
     /// <summary>The folders of the local clusters that this session has used, in order.</summary>
     public List<string> ClusterFolders { get; } = [];
 
