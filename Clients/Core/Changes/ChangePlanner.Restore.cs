@@ -20,8 +20,8 @@ internal sealed partial class ChangePlanner
             throw client.Fail(FailureKind.KeyNotFound, RpcCode.NotFound, message);
         }
 
-        // A program may rewrite its expiring key at any time, which is no conflict while the lease stays.
-        HashSet<string> changesLease = [];
+        // A program may rewrite its expiring key at any time, also with a new lease, which is no conflict.
+        HashSet<string> changesKind = [];
         var compared = await ComparedKeys.ReadAsync(_reader, [range], [], IsCompared).ConfigureAwait(false);
         var differences = Difference.Pairs(compared.Rows, earlier)
             .Where(one => one.Before is null || IsSelected(one.Before))
@@ -41,14 +41,14 @@ internal sealed partial class ChangePlanner
         }
 
         differences.RemoveAll(one => !alive.Contains(one.After?.Lease ?? 0));
-        var moved = differences.Where(one => one.Before?.Lease != one.After?.Lease);
-        changesLease.UnionWith(moved.Select(one => KvText.Decode(one.Key)));
+        var moved = differences.Where(one => !one.HadLease || one.After is not { Lease: not 0 });
+        changesKind.UnionWith(moved.Select(one => KvText.Decode(one.Key)));
         return new(differences) { Compared = compared, OwnKeysLeftOut = read.Count - earlier.Count };
 
         bool IsSelected(KeyValue row) => isNamed || !OwnKeys.Contains(row);
 
         bool IsCompared(KeyValue row) =>
-            IsSelected(row) && (isNamed || row.Lease == 0 || changesLease.Contains(NameOf(row)));
+            IsSelected(row) && (isNamed || row.Lease == 0 || changesKind.Contains(NameOf(row)));
     }
 
     private async Task<KeyChange> UndoAsync(UndoIntent undo)

@@ -87,7 +87,7 @@ internal sealed record KeyChange(IReadOnlyList<Difference> Differences)
         foreach (var one in Differences.OrderBy(one => one.Key, KeyBytes.Order))
         {
             byKey.TryGetValue(KvText.Decode(one.Key), out var now);
-            var keepsLease = NeedsOnlyLease(one) && now?.Lease == one.Before!.Lease;
+            var keepsLease = NeedsOnlyLease(one) && now is { Lease: not 0 };
             if (!keepsLease && (now ?? one.Before) is not null)
             {
                 states.Add(new(one.Before, now));
@@ -116,11 +116,11 @@ internal sealed record KeyChange(IReadOnlyList<Difference> Differences)
         };
     }
 
-    /// <summary>The program that owns an ignored expiring key may rewrite it, but must keep its
-    /// lease.</summary>
+    /// <summary>The program that owns an ignored expiring key may rewrite it, as long as the key
+    /// has a lease.</summary>
     private bool NeedsOnlyLease(Difference one) => one.HadLease && Compared?.Includes(one.Before!) == false;
 
     private Compare ConditionOf(Difference one) => NeedsOnlyLease(one)
-        ? new() { Target = CompareTarget.Lease, Key = one.Key, Lease = one.Before!.Lease }
+        ? new() { Target = CompareTarget.Lease, Result = CompareResult.NotEqual, Key = one.Key, Lease = 0 }
         : Compare.ModifiedAt(one.Key, one.Before?.ModRevision ?? 0);
 }
