@@ -70,6 +70,13 @@ public sealed partial class KvStoreProvider
             return;
         }
 
+        if (item.Folder.Length == 0 && Filters.IsEmpty)
+        {
+            throw KvValueException.InvalidArgument(
+                "The path is the whole store, as it would be with an unset variable, so nothing was removed. "
+                + "To remove all keys, add /* to the path, or use Remove-KvKey *.");
+        }
+
         var intent = new RemoveIntent(KeyBytes.PrefixRange(item.Folder))
         {
             NamedKey = named is not null && Row(item) is not null ? named : null,

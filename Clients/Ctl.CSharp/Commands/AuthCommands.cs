@@ -271,6 +271,10 @@ internal sealed class RoleGrantCommand : CtlCommand
             _ => throw new CtlException(ExitCode.BadArguments, $"invalid permission type: {run.Words[1]}"),
         };
         KeyRange.RefuseEmpty(run.Words[2..], $"role grant-permission {run.Words[0]} {run.Words[1]} --all");
+        Invocation.Require(
+            ProgramName.IsEtcdctl || !run.Words[2..].Any(word => word.Contains('*')),
+            "a permission cannot cover a pattern with *: grant each prefix with --prefix. If the * is part "
+            + "of the key, use Grant-KvPermission, or call this program by the name etcdctl");
         var (key, end) = RoleReply.Range(run.Words[2..], run.Get(_prefix), run.Get(_fromKey), run.Get(_all));
         using var connection = await run.ConnectAsync();
         var response = await connection.WriteAsync(

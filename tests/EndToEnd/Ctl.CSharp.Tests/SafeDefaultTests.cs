@@ -41,6 +41,7 @@ public sealed class SafeDefaultTests(TwoStores servers)
     [InlineData("exec --prefix a/ --prefix b/ -- true", "", "--prefix takes one value")]
     [InlineData("task run t --schedule=@daily --schedule=@hourly -- true", "", "--schedule takes one value")]
     [InlineData("-w json put dropped 1 --write-out=fields", "", "--write-out takes one value")]
+    [InlineData("role grant-permission r read */shop/*", "", "cannot cover a pattern")]
     [InlineData("del dropped --prefix=false --prefix", "", "--prefix takes one value")]
     [InlineData("set /dropped 1 --ttl 5 --ttl 6", "", "--ttl takes one value")]
     [InlineData("txn", "\nput dropped 1 --lease=1 --lease=0\n\n\n", "--lease takes one value")]

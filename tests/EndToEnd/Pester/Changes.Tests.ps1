@@ -68,6 +68,27 @@ Describe 'A command with many keys' {
         Get-Revision | Should -Be ($start + 1)
     }
 
+    It 'is not blocked by a heartbeat that takes a new lease each time' {
+        $earlier = (Set-KvKey app/beat 1 -TimeToLive 1h -PassThru).ModRevision
+        Set-KvKey app/k1 bad
+        Set-KvKey app/beat 1 -TimeToLive 1h
+        Restore-KvKey app/ -Revision $earlier -Confirm:$false -Verbose 4>&1 6> $null |
+            Where-Object { "$_" -like 'Update the keys*' } | ForEach-Object { Set-KvKey app/beat 1 -TimeToLive 1h }
+        (Get-KvKey app/beat).Version | Should -Be 4
+        (Get-KvKey app/k1).Value | Should -Be 1
+    }
+
+    It 'does not empty the store for a drive path with an unset variable' {
+        $null = New-PSDrive whole KvStore ''
+        { Remove-Item "whole:/$null" -Recurse } | Should -Throw '*add /* to the path*' -ErrorId 'KvArgumentInvalid*'
+        Get-Revision | Should -Be $start
+    }
+
+    It 'fails if nothing is piped to a key' {
+        Set-Content $TestDrive/empty.txt '' -NoNewline
+        { Get-Content $TestDrive/empty.txt -Raw | Set-KvKey app/k1 } | Should -Throw 'No value was piped*'
+    }
+
     It 'moves keys into their own folder without losing one' {
         Set-KvKey app/app/k1 inner
         Rename-KvKey app/ app/app/ -Prefix
@@ -185,6 +206,11 @@ Describe 'Sync-KvKey with piped keys' {
         (Get-KvKey app/beat).LeaseId | Should -Be 0
     }
 
+    It 'takes a missing key as optional only with -ErrorAction Ignore' {
+        Get-KvKey app/b, app/missing -ErrorAction Ignore | Sync-KvKey -Prefix app/ -Delete
+        Get-Text | Should -Be app/b=2
+    }
+
     It 'makes the prefix equal to them' {
         $keys | Sync-KvKey -Prefix app/ -Delete -Connection $connection
         Get-Text | Should -Be app/a=1, app/b=1
@@ -194,9 +220,12 @@ Describe 'Sync-KvKey with piped keys' {
         { @() | Sync-KvKey -Prefix app/ -Delete }
         { Get-KvKey app/b -KeysOnly | Sync-KvKey -Prefix app/ -Delete }
         { Get-KvKey app/b -Revision 9000000000 -ErrorAction SilentlyContinue | Sync-KvKey -Prefix app/ }
+        { Get-KvKey app/b, app/missing -ErrorAction SilentlyContinue | Sync-KvKey -Prefix app/ -Delete }
+        { 'app/b', 'app/missing' | ForEach-Object { Get-KvKey $_ -ErrorAction Continue } | Sync-KvKey -Prefix app/ -Delete }
         { $keys | Sync-KvKey -Prefix other/ -Delete }
     ) {
         $_ | Should -Throw
+        Get-KvKey app/missing -ErrorAction SilentlyContinue | Should -BeNullOrEmpty
         Get-Text * | Should -Be app/b=2, app/c=3
     }
 }

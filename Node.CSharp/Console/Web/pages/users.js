@@ -268,10 +268,12 @@ export async function show(element, parameters, signal) {
         const [flag, parameter] = isPrefix.checked ? [' --prefix', ' -Prefix'] : ['', ''];
         const keys = (isPrefix.checked ? permissionPrefix : permissionKey)(target());
         const words = [fromText(role), combined().toLowerCase(), target()];
+        const kvctl = isPrefix.checked && target() === ''
+          ? withArguments('role grant-permission --all', words.slice(0, 2))
+          : withArguments(`role grant-permission${flag}`, words);
         return {
-          kvctl: isPrefix.checked && target() === ''
-            ? withArguments('role grant-permission --all', words.slice(0, 2))
-            : withArguments(`role grant-permission${flag}`, words),
+          // kvctl takes a * for a mistake.
+          kvctl: target().includes('*') ? null : kvctl,
           powershell: `Grant-KvPermission ${powershellText(fromText(role))} ${keys} ${access()}${parameter}`,
         };
       },

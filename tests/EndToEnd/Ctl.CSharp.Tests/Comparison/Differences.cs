@@ -34,6 +34,14 @@ internal static class Differences
             "selects all keys",
             "fails and names `--all`, except under the name `etcdctl`"),
         new(
+            "`role grant-permission` with a `*` in the key",
+            "grants a literal star",
+            "fails, except under the name `etcdctl`"),
+        new(
+            "`del` of a prefix or a range",
+            "also deletes the keys of locks and tasks",
+            "leaves them, and needs permission to read the range, except under the name `etcdctl`"),
+        new(
             "`put k a b`, and other extra arguments",
             "ignores `b`",
             "fails; under the name `etcdctl`, ignores `b` with a warning"),
