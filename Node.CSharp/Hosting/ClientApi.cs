@@ -100,7 +100,8 @@ internal static class ClientApi
             .AddSingleton<StreamCatalog>()
             .AddSingleton<HealthCalls>()
             .AddSingleton<AccessControl>()
-            .AddSingleton(static _ => new BackgroundThreads("large answers", LargeAnswersMax))
+            .AddSingleton(
+                static _ => new BackgroundThreads("large answers", LargeAnswersMax) { FollowsWrites = true })
             .AddSingleton<JsonGateway>()
             .AddSingleton(new MonitoringHttp(
                 engine.Context,

@@ -58,6 +58,10 @@ internal static class EtcdErrors
         StatusCode.ResourceExhausted,
         "etcdserver: timed out waiting for memory that other responses use; retry later, or request fewer values at once (any writes in the request were applied)");
 
+    public static EtcdException ResponseQueueFull => new(
+        StatusCode.Unavailable,
+        "etcdserver: too many responses are waiting; retry later (writes may have been applied)");
+
     public static EtcdException ResponseTooLarge => new(
         StatusCode.ResourceExhausted,
         "etcdserver: not enough memory for the response; request fewer values at once (any writes in the request were applied)");

@@ -20,6 +20,10 @@ internal sealed class BackgroundThreads : IDisposable
         }
     }
 
+    /// <summary>True if the work can be part of the response to a write. A full queue must then not report
+    /// "too many requests", because clients would repeat the write.</summary>
+    public bool FollowsWrites { get; init; }
+
     /// <summary>Queues work and completes with its result.</summary>
     /// <param name="token">Checked before the work starts.</param>
     /// <exception cref="EtcdException">The queue is full.</exception>
@@ -43,7 +47,12 @@ internal sealed class BackgroundThreads : IDisposable
                 done.TrySetException(error);
             }
         });
-        return isQueued ? done.Task : throw EtcdErrors.TooManyRequests;
+        if (!isQueued)
+        {
+            throw FollowsWrites ? EtcdErrors.ResponseQueueFull : EtcdErrors.TooManyRequests;
+        }
+
+        return done.Task;
     }
 
     public void Dispose() => _work.CompleteAdding();

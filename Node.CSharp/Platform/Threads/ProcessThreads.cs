@@ -8,7 +8,8 @@ internal sealed class ProcessThreads : IThreads
 
     private const int ReadsWaitingMax = 10_000;
 
-    private readonly Lazy<BackgroundThreads> _readers = new(() => new BackgroundThreads("disk", ReadsWaitingMax, ReadersMax));
+    private readonly Lazy<BackgroundThreads> _readers =
+        new(() => new BackgroundThreads("disk", ReadsWaitingMax, ReadersMax) { FollowsWrites = true });
 
     public static ProcessThreads Instance { get; } = new();
 

@@ -66,6 +66,7 @@ public sealed class EtcdErrorsTests
         RequestCanceled 1 etcdserver: request canceled
         RequestTooLarge 3 etcdserver: request is too large
         ResponseMemoryBusy 8 etcdserver: timed out waiting for memory that other responses use; retry later, or request fewer values at once (any writes in the request were applied)
+        ResponseQueueFull 14 etcdserver: too many responses are waiting; retry later (writes may have been applied)
         ResponseTooLarge 8 etcdserver: not enough memory for the response; request fewer values at once (any writes in the request were applied)
         RoleEmpty 3 etcdserver: role name is empty
         RoleExists 9 etcdserver: role name already exists
