@@ -9,6 +9,9 @@ internal static class ChangeErrors
     public static EtcdException OutcomeForgotten =>
         new(StatusCode.FailedPrecondition, "etcdserver: the outcome of the change is no longer known");
 
+    public static EtcdException UploadStalled =>
+        new(StatusCode.DeadlineExceeded, "etcdserver: the upload has stalled or is slower than 1 Mbit/s");
+
     public static EtcdException InvalidOperation => Invalid(
         "etcdserver: a change may have only puts and deletes without prev_kv in its success branch, "
         + "and only ranges in its failure branch");

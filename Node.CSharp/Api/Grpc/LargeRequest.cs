@@ -6,10 +6,9 @@ namespace Kv.Node.Api.Grpc;
 /// are not pooled, so that their memory returns afterwards.</summary>
 internal sealed class LargeRequest : IDisposable
 {
-    private static readonly TimeSpan TimeLimitMin = TimeSpan.FromSeconds(30);
-
     private readonly int _capacity;
-    private Timer? _timeout;
+    private readonly UploadPace _pace = new(TimeProvider.System);
+    private ITimer? _timeout;
     private LargeRequests? _budget;
     private byte[] _bytes;
     private int _length;
@@ -26,14 +25,9 @@ internal sealed class LargeRequest : IDisposable
 
     public bool IsFull => _length == _capacity;
 
-    /// <summary>The time in which the request must arrive. A stalled client must not keep the
-    /// memory.</summary>
-    public TimeSpan TimeLimit =>
-        TimeLimitMin + TimeSpan.FromSeconds(_capacity / ChangeLimits.BytesPerSecondMin);
-
-    /// <summary>Sets the action to run if the bytes are not taken within <see cref="TimeLimit"/>.</summary>
-    public void OnTimeout(Action action) =>
-        _timeout = new Timer(_ => action(), state: null, TimeLimit, Timeout.InfiniteTimeSpan);
+    /// <summary>Sets the action to run if the bytes do not arrive at the <see cref="UploadPace"/>.</summary>
+    public void OnStall(Action action) => _timeout = TimeProvider.System.CreateTimer(
+        _ => action(), state: null, _pace.Left, Timeout.InfiniteTimeSpan);
 
     /// <returns>False if the data exceeds the capacity.</returns>
     public bool TryAppend(ReadOnlySpan<byte> data)
@@ -44,6 +38,8 @@ internal sealed class LargeRequest : IDisposable
         }
 
         _length += data.Length;
+        _pace.Count(data.Length);
+        _timeout?.Change(_pace.Left, Timeout.InfiniteTimeSpan);
         return true;
     }
 

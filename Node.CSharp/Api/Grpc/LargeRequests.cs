@@ -5,7 +5,7 @@ using Kv.Node.Protocol;
 namespace Kv.Node.Api.Grpc;
 
 /// <summary>Limits the memory of the requests that exceed the size of an ordinary one. They are received
-/// and parsed before their callers are known. Thread-safe.</summary>
+/// and parsed before the permissions for their keys are checked. Thread-safe.</summary>
 /// <param name="bytesMax">The size of all such requests together.</param>
 internal sealed class LargeRequests(int bytesMax)
 {

@@ -20,12 +20,18 @@ internal sealed class UnaryCall(int id, GrpcHeaders headers, StreamTable streams
     /// <summary>A request that arrives in parts; null if it arrived at once.</summary>
     private RequestBytes? _parts;
 
-    /// <summary>Replaces the parts once a request has exceeded the ordinary size.</summary>
-    private LargeRequest? _large;
+    /// <summary>Checks the login and reserves memory once a request has exceeded the ordinary size.</summary>
+    private Task? _admission;
+
+    /// <summary>Replaces the parts after the admission.</summary>
+    private volatile LargeRequest? _large;
 
     /// <summary>True if the handler may still read the request. It may do so until the reply, even if the client
     /// disconnects.</summary>
     private bool _isServed;
+
+    /// <summary>During the admission, the client can send only the rest of its window.</summary>
+    protected override bool WantsMore => _admission is null || _large is not null;
 
     /// <summary>Receives a part of the request. The last part runs the handler before this method returns.</summary>
     public override void Take(ReadOnlySpan<byte> data, bool isLast)
@@ -39,9 +45,11 @@ internal sealed class UnaryCall(int id, GrpcHeaders headers, StreamTable streams
             }
 
             _parts ??= new RequestBytes();
-            if (_large is not null || _parts.Length + data.Length > messageBytesMax + GrpcMessage.PrefixBytes)
+            if (_admission is not null
+                || _parts.Length + data.Length > messageBytesMax + GrpcMessage.PrefixBytes)
             {
-                TakeLarge(_large ?? Keep(BeginLarge(_parts)), data, isLast);
+                _admission ??= BeginLarge(_parts);
+                TakeLarge(_parts, data, isLast);
                 return;
             }
 
@@ -124,7 +132,7 @@ internal sealed class UnaryCall(int id, GrpcHeaders headers, StreamTable streams
     }
 
     /// <summary>A compressed request keeps the ordinary limit, because its real size is unknown.</summary>
-    private LargeRequest BeginLarge(RequestBytes parts)
+    private Task BeginLarge(RequestBytes parts)
     {
         if (rpc.Info.Large is not { } budget || parts.Length < GrpcMessage.PrefixBytes || parts.Span[0] != 0)
         {
@@ -137,22 +145,28 @@ internal sealed class UnaryCall(int id, GrpcHeaders headers, StreamTable streams
             throw NotOneMessage();
         }
 
+        return AdmitAsync(budget, length);
+    }
+
+    /// <summary>May continue on another thread, so it does not touch the parts.</summary>
+    private async Task AdmitAsync(LargeRequests budget, int length)
+    {
         try
         {
-            var large = new LargeRequest(budget, length);
-            large.TryAppend(parts.Span[GrpcMessage.PrefixBytes..]);
-            parts.Clear();
-            return large;
+            await rpc.RequireLoginAsync(new CallOrigin(Metadata, IsGateway: false), Gone);
+            Keep(new LargeRequest(budget, length));
+            GiveBack();
         }
-        catch (EtcdException busy)
+        // Report every error to the client, so that it does not wait forever.
+        catch (Exception e)
         {
-            throw RpcErrors.TryTranslate(busy)!;
+            End(RpcErrors.TryTranslate(e) ?? e);
         }
     }
 
-    private LargeRequest Keep(LargeRequest large)
+    private void Keep(LargeRequest large)
     {
-        large.OnTimeout(() => End(DeadlineExceeded));
+        large.OnStall(() => End(RpcErrors.TryTranslate(ChangeErrors.UploadStalled)));
         lock (Writer.Gate)
         {
             _large = large;
@@ -161,13 +175,15 @@ internal sealed class UnaryCall(int id, GrpcHeaders headers, StreamTable streams
                 large.Dispose();
             }
         }
-
-        return large;
     }
 
-    private void TakeLarge(LargeRequest large, ReadOnlySpan<byte> data, bool isLast)
+    private void TakeLarge(RequestBytes parts, ReadOnlySpan<byte> data, bool isLast)
     {
-        if (!large.TryAppend(data) || (isLast && !large.IsFull))
+        if (_large is not { } large)
+        {
+            parts.Append(data);
+        }
+        else if (!TryMove(parts, large) || !large.TryAppend(data))
         {
             throw NotOneMessage();
         }
@@ -176,8 +192,35 @@ internal sealed class UnaryCall(int id, GrpcHeaders headers, StreamTable streams
         {
             // Parsing takes long, and this thread also reads the lease renewals of other clients.
             _isServed = true;
-            _ = Task.Run(() => rpc.ServeLarge(this, large.Take()));
+            _ = Task.Run(() => ServeLargeAsync(parts));
         }
+    }
+
+    private async Task ServeLargeAsync(RequestBytes parts)
+    {
+        await _admission!;
+        if (_large is not { } large)
+        {
+            // The admission has ended the call.
+            FreeRequest();
+        }
+        else if (TryMove(parts, large) && large.IsFull)
+        {
+            rpc.ServeLarge(this, large.Take());
+        }
+        else
+        {
+            Fail(NotOneMessage());
+        }
+    }
+
+    /// <summary>Moves the bytes that arrived before the admission, if that has not happened yet.</summary>
+    /// <returns>False if they exceed the announced length.</returns>
+    private static bool TryMove(RequestBytes parts, LargeRequest large)
+    {
+        var fits = parts.Length == 0 || large.TryAppend(parts.Span[GrpcMessage.PrefixBytes..]);
+        parts.Clear();
+        return fits;
     }
 
     /// <param name="body">Must be exactly one complete message.</param>
@@ -211,6 +254,10 @@ internal abstract class UnaryRpc
     /// <param name="message">The request. Valid until this method returns.</param>
     /// <param name="held">The request, if it remains valid until the reply; otherwise empty.</param>
     public abstract void Serve(UnaryCall call, ReadOnlySpan<byte> message, ArraySegment<byte> held);
+
+    /// <summary>Checks the caller of a large request before the request gets any memory.</summary>
+    /// <exception cref="RpcException">The call was refused.</exception>
+    public virtual Task RequireLoginAsync(CallOrigin origin, CancellationToken token) => Task.CompletedTask;
 
     /// <summary>Like <see cref="Serve"/>, for a request that <see cref="RpcInfo.Large"/> allows.</summary>
     public virtual void ServeLarge(UnaryCall call, ArraySegment<byte> message) =>
@@ -290,6 +337,23 @@ internal sealed class UnaryRpc<TRequest, TResponse> : UnaryRpc
         else
         {
             ReplyFromPool(request, call);
+        }
+    }
+
+    public override async Task RequireLoginAsync(CallOrigin origin, CancellationToken token)
+    {
+        origin = origin with { Caller = new CallerName() };
+        try
+        {
+            _gate.Check(origin, servedByLearner: false, Info.IsServedByFenced, origin.RequiresLeader);
+            await _gate.DemandAsync(origin, AccessRule.User, await _gate.IdentifyAsync(origin, token), token);
+        }
+        catch (EtcdException refusal)
+        {
+            // The metrics and the audit log show the refusal like that of a complete request.
+            var error = RpcErrors.TryTranslate(refusal)!;
+            End(error.StatusCode, _metrics.CountStarted(), trace: null, origin, new(), response: null, error);
+            throw error;
         }
     }
 

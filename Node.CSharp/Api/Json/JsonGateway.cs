@@ -234,10 +234,11 @@ internal sealed partial class JsonGateway(
             throw TooLarge();
         }
 
-        using var body = await LargeJson.ReadAsync(context.Request, budget, context.RequestAborted);
+        var gone = context.RequestAborted;
+        using var body = await LargeJson.ReadAsync(
+            context.Request, budget, () => rpc.RequireLoginAsync(origin, gone), gone);
         // Parsing takes long, so it leaves the thread that reads the sockets.
-        return await Task.Run(
-            () => rpc.InvokeAsync(request => LargeJson.Parse(body, request), origin, context.RequestAborted));
+        return await Task.Run(() => rpc.InvokeAsync(request => LargeJson.Parse(body, request), origin, gone));
     }
 
     private static RpcException TooLarge(string sizes = "") =>

@@ -2,16 +2,20 @@ using System.Buffers;
 using Google.Protobuf;
 using Grpc.Core;
 using Kv.Node.Api.Grpc;
+using Kv.Node.Protocol;
 
 namespace Kv.Node.Api.Json;
 
 /// <summary>Reads a body that exceeds the size of an ordinary request.</summary>
 internal static class LargeJson
 {
-    /// <exception cref="RpcException">The body is too large, or arrives too slowly.</exception>
-    /// <exception cref="Protocol.EtcdException">Other requests use the memory.</exception>
+    private const int PieceBytes = 64 << 10;
+
+    /// <param name="requireLogin">Runs before any memory is reserved.</param>
+    /// <exception cref="RpcException">The body is too large, or the caller was refused.</exception>
+    /// <exception cref="EtcdException">Other requests use the memory, or the upload has stalled.</exception>
     public static async Task<LargeRequest> ReadAsync(
-        HttpRequest request, LargeRequests budget, CancellationToken token)
+        HttpRequest request, LargeRequests budget, Func<Task> requireLogin, CancellationToken token)
     {
         var capacity = request.ContentLength ?? budget.JsonBytesMax;
         if (capacity > budget.JsonBytesMax)
@@ -19,31 +23,33 @@ internal static class LargeJson
             throw GrpcMessage.TooLarge(budget.JsonBytesMax);
         }
 
-        var body = new LargeRequest(budget, (int)capacity);
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(token);
-        limit.CancelAfter(body.TimeLimit);
+        await using var upload = new UploadStream(request);
+        LargeRequest body;
         try
         {
-            while (true)
+            await requireLogin();
+            body = new LargeRequest(budget, (int)capacity);
+        }
+        catch (Exception refusal) when (refusal is RpcException or EtcdException)
+        {
+            // Many clients read the response only after they have sent everything. If the connection closed
+            // before that, they would not learn that a new login or another member helps.
+            await upload.CopyToAsync(Stream.Null, PieceBytes, token);
+            throw;
+        }
+
+        try
+        {
+            var piece = new byte[PieceBytes];
+            while (await upload.ReadAsync(piece, token) is > 0 and var count)
             {
-                var read = await request.BodyReader.ReadAsync(limit.Token);
-                var fits = TryAppend(body, read.Buffer);
-                request.BodyReader.AdvanceTo(read.Buffer.End);
-                if (!fits)
+                if (!body.TryAppend(piece.AsSpan(0, count)))
                 {
                     throw GrpcMessage.TooLarge(budget.JsonBytesMax);
                 }
-
-                if (read.IsCompleted)
-                {
-                    return body;
-                }
             }
-        }
-        catch (OperationCanceledException) when (!token.IsCancellationRequested)
-        {
-            body.Dispose();
-            throw GrpcCall.DeadlineExceeded;
+
+            return body;
         }
         catch
         {
@@ -53,7 +59,7 @@ internal static class LargeJson
     }
 
     /// <exception cref="RpcException">The body is malformed.</exception>
-    /// <exception cref="Protocol.EtcdException">The body has too many objects.</exception>
+    /// <exception cref="EtcdException">The body has too many objects.</exception>
     public static void Parse(LargeRequest body, IMessage request)
     {
         var bytes = body.Take();
@@ -66,18 +72,5 @@ internal static class LargeJson
         {
             throw JsonErrors.Malformed(e);
         }
-    }
-
-    private static bool TryAppend(LargeRequest body, in ReadOnlySequence<byte> data)
-    {
-        foreach (var segment in data)
-        {
-            if (!body.TryAppend(segment.Span))
-            {
-                return false;
-            }
-        }
-
-        return true;
     }
 }

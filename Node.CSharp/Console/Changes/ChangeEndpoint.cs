@@ -80,9 +80,12 @@ internal sealed class ChangeEndpoint(ReplicatedStore store, RpcCatalog rpcs, Rpc
         }
     }
 
-    private static async Task<ChangeOrder> ReadAsync(HttpContext context, CancellationToken stop) =>
-        await JsonSerializer.DeserializeAsync(context.Request.Body, ChangeJson.Default.ChangeOrder, stop)
-        ?? throw new JsonException("expected a change");
+    private static async Task<ChangeOrder> ReadAsync(HttpContext context, CancellationToken stop)
+    {
+        await using var upload = new UploadStream(context.Request);
+        return await JsonSerializer.DeserializeAsync(upload, ChangeJson.Default.ChangeOrder, stop)
+            ?? throw new JsonException("expected a change");
+    }
 
     private async Task<string> AnswerAsync(HttpContext context, bool writes, CancellationToken stop)
     {
