@@ -73,6 +73,9 @@ internal sealed class AttemptException(
     /// return after it has applied the write.</summary>
     public bool IsDiskFull => Has("etcdserver: this member's disk is full");
 
+    /// <summary>The member has rejected the request before running it, and may accept it later.</summary>
+    public bool IsOverloaded => Has("too many requests");
+
     public bool IsWrongCluster => ExpectedCluster.IsRefusal(Detail);
 
     public bool IsLeaderless => Detail == "etcdserver: no leader";
@@ -98,7 +101,7 @@ internal sealed class AttemptException(
 
     /// <summary>Whether a lasting error may have come after the member applied the request.</summary>
     public bool MayFollowEffect =>
-        IsResponseTooLarge || (code is RpcCode.Unknown or RpcCode.DataLoss && !Has("too many requests"));
+        IsResponseTooLarge || (code is RpcCode.Unknown or RpcCode.DataLoss && !IsOverloaded);
 
     public static AttemptException StreamEnded(string endpoint) =>
         new(AttemptFault.NoResponse, RpcCode.Unavailable, endpoint, "the server ended the stream");

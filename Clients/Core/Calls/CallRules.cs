@@ -35,7 +35,11 @@ internal readonly record struct CallState(
 /// <param name="WasMoved">Whether the client has left the member during the attempt.</param>
 /// <param name="IsRedirect">Whether the error has revealed a successor of the expected cluster.</param>
 internal readonly record struct AttemptOutcome(
-    AttemptException Error, bool WasSent, bool WasMoved = false, bool IsRedirect = false);
+    AttemptException Error, bool WasSent, bool WasMoved = false, bool IsRedirect = false)
+{
+    /// <summary>Whether the call's time limit is almost over.</summary>
+    public bool IsLate { get; init; }
+}
 
 internal enum CallStep
 {
@@ -84,6 +88,12 @@ internal static class CallRules
         if (error.IsWrongMember || error.Fault == AttemptFault.NoCredentials)
         {
             return AfterUnusableMember(state, call, error);
+        }
+
+        // If the time ended during another attempt, a certain refusal would become an unknown outcome.
+        if (error.IsOverloaded && !outcome.IsLate)
+        {
+            return (state, call.IsForOneMember ? CallStep.Repeat : CallStep.RepeatAtOtherMember);
         }
 
         var hadNoEffect = !outcome.WasSent

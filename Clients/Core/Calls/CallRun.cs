@@ -161,7 +161,10 @@ internal sealed class CallRun(ClusterClient client, CallPolicy policy, Call call
     {
         var observer = client.ObserverOf(call);
         var isRedirect = client.Cluster.Follow(error, observer);
-        var outcome = new AttemptOutcome(error, WasSent: session is not null, wasMoved, isRedirect);
+        var outcome = new AttemptOutcome(error, WasSent: session is not null, wasMoved, isRedirect)
+        {
+            IsLate = _deadline.Left < _deadline.Limit.Times(0.25),
+        };
         (_state, var step) = CallRules.AfterAttempt(_state, Facts, outcome);
         _wasSent |= outcome.WasSent && error.Fault != AttemptFault.NotSent;
         if (error.IsWrongCluster && !isRedirect)

@@ -164,7 +164,6 @@ public sealed class FailoverTests
         503, 14, "etcdserver: this member's disk is full or cannot be written", KvErrorId.EndpointUnavailable)]
     [InlineData(429, 8, "etcdserver: mvcc: database space exceeded", KvErrorId.NoSpace)]
     [InlineData(400, 3, "etcdserver: request is too large", KvErrorId.RequestTooLarge)]
-    [InlineData(500, 2, "etcdserver: too many requests", KvErrorId.TooManyRequests)]
     [InlineData(403, 7, "etcdserver: permission denied", KvErrorId.PermissionDenied)]
     [InlineData(401, 16, "etcdserver: invalid auth token", KvErrorId.AuthFailed)]
     [InlineData(400, 3, "etcdserver: user name is empty", KvErrorId.AuthFailed)]
@@ -181,6 +180,16 @@ public sealed class FailoverTests
         Assert.Equal(code, (int)exception.Code);
         Assert.Equal(gateway.Url, exception.Endpoint);
         Assert.Contains(message, exception.Message);
+    }
+
+    [Fact]
+    public async Task A_lasting_overload_is_reported_with_its_own_id()
+    {
+        var overload = FakeReply.Error(500, 2, "etcdserver: too many requests");
+        await using var gateway = new FakeGateway(
+            request => request.Path == "/v3/kv/put" ? overload : FakeGateway.Healthy(request));
+        using var shell = Connect(gateway);
+        Assert.Equal(KvErrorId.TooManyRequests, shell.Run("Set-KvKey a b -TimeoutSec 30").ErrorId);
     }
 
     [Theory]

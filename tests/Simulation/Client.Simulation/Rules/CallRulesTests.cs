@@ -38,7 +38,7 @@ public sealed class CallRulesTests
     [InlineData("timed out", RepeatAtOtherMember, ReportUnknownOutcome)]
     [InlineData("old token", RepeatWithNewLogin, RepeatWithNewLogin)]
     [InlineData("disk full", RepeatAtOtherMember, RepeatAtOtherMember)]
-    [InlineData("overloaded", ReportRefusal, ReportRefusal)]
+    [InlineData("overloaded", RepeatAtOtherMember, RepeatAtOtherMember)]
     [InlineData("too large", ReportRefusal, ReportUnknownOutcome)]
     [InlineData("no lease", ReportRefusal, ReportRefusal)]
     [InlineData("unknown", ReportRefusal, ReportUnknownOutcome)]
@@ -59,6 +59,10 @@ public sealed class CallRulesTests
         Assert.Equal(RepeatAtOtherMember, StepOf(Write with { NeedsLeader = true }, Sent("no leader")));
 
     [Fact]
+    public void An_overload_is_reported_as_a_refusal_when_the_time_is_almost_over() =>
+        Assert.Equal(ReportRefusal, StepOf(Write, Sent("overloaded") with { IsLate = true }));
+
+    [Fact]
     public void A_redirected_write_is_repeated_with_a_new_login() =>
         Assert.Equal(RepeatWithNewLogin, StepOf(Write, Sent("other cluster") with { IsRedirect = true }));
 
@@ -74,6 +78,7 @@ public sealed class CallRulesTests
     [InlineData("no response", ReportUnavailable)]
     [InlineData("disk full", ReportUnavailable)]
     [InlineData("learner", ReportRefusal)]
+    [InlineData("overloaded", Repeat)]
     public void A_call_for_one_member_tries_no_other(string error, object expected) =>
         Assert.Equal(expected, StepOf(Read with { IsForOneMember = true }, Sent(error)));
 
@@ -83,6 +88,7 @@ public sealed class CallRulesTests
     [InlineData("learner", false, 3, ReportRefusal)]
     [InlineData("disk full", true, 3, ReportUnavailable)]
     [InlineData("no ticket", true, 3, ReportUnavailable)]
+    [InlineData("overloaded", true, 100, RepeatAtOtherMember)]
     [InlineData("disk full", false, 100, RepeatAtOtherMember)]
     [InlineData("no ticket", false, 100, RepeatAtOtherMember)]
     public void A_lasting_error_is_reported_unless_an_application_can_wait_for_its_end(
