@@ -36,7 +36,7 @@ module internal AuthEdit =
         struct (error, state)
 
     /// The state after a change that increases the revision. The users in `restricted` may have lost a
-    /// permission.
+    /// permission or their logins.
     let private changed
         (state: AuthState)
         (restricted: Set<string>)
@@ -91,7 +91,8 @@ module internal AuthEdit =
         | null -> refused StoreError.UserNotFound state
         | user ->
             let hash = if user.HasPassword then hash else ""
-            withUser state (User(user.Name, hash, user.Roles))
+            let next = User(user.Name, hash, user.Roles)
+            changed state (Set.singleton name) (AuthTables.setUser name next)
 
     let private userGrant (state: AuthState) (name: string) (role: string) =
         match state.FindUser name with

@@ -85,12 +85,20 @@ type AuthState
     member _.IsTokenEnded(user: string, digest: string) : bool =
         Map.tryFind user tables.Ended |> Option.exists (Map.containsKey digest)
 
-    /// The users that may have lost a permission since an older state; null if that can be anybody.
+    /// The users that may have lost a permission or a login since an older state; null if that can be
+    /// anybody.
     member _.RestrictedSince(older: AuthState) : string seq =
         let changes = revision - older.Revision
 
+        // A sign-out does not increase the revision.
+        let signedOut: string seq =
+            if obj.ReferenceEquals(tables.Ended, older.Tables.Ended) then
+                Seq.empty
+            else
+                tables.Ended.Keys
+
         if older.IsEnabled && changes <= uint64 restricted.Length then
-            Seq.concat (List.take (int changes) restricted)
+            Seq.concat (List.take (int changes) restricted) |> Seq.append signedOut
         else
             null
 

@@ -59,11 +59,11 @@ internal sealed class AttemptException(
     /// <summary>Whether a large response was still arriving, so that a smaller one may succeed.</summary>
     public bool IsSlow { get; init; }
 
-    /// <summary>The token has expired, the member has restarted, users or roles have changed, or
+    /// <summary>The token has expired or was ended, the member has restarted, users or roles have changed, or
     /// authentication has been enabled.</summary>
     public bool NeedsLogin => Has(
         "invalid auth token", "revision of auth store is old", "user name is empty",
-        "is not used as a user name over HTTP");
+        "is not used as a user name over HTTP", "the user has signed out");
 
     /// <summary>The member rejects all such calls before it runs them, but another may serve them.</summary>
     public bool IsWrongMember =>

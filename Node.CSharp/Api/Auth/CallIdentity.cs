@@ -15,7 +15,7 @@ internal sealed class CallIdentity
     private readonly Action<IMessage, EtcdException?>? _log;
 
     public CallIdentity(RpcGate gate, CallOrigin origin, Action<IMessage, EtcdException?>? log) =>
-        (_gate, _origin, _log) = (gate, origin, log);
+        (_gate, _origin, _log) = (gate, origin with { Login = new() }, log);
 
     private CallIdentity()
     {
@@ -27,7 +27,7 @@ internal sealed class CallIdentity
     /// <inheritdoc cref="CallToken.Recipient"/>
     public IRecipient? Recipient => _origin.Recipient;
 
-    /// <summary>True for an identity token. Streams outlive other tokens, as in etcd.</summary>
+    /// <summary>True for an identity token. Streams outlive the expiry of other tokens, as in etcd.</summary>
     public bool EndsWithLogin => _gate is not null && IdentityLogins.IsLogin(_origin.Token);
 
     /// <inheritdoc cref="CallOrigin.WantsFrequentProgress"/>
@@ -37,6 +37,9 @@ internal sealed class CallIdentity
     /// <exception cref="EtcdException">The credentials are invalid.</exception>
     public ValueTask<Caller> IdentifyAsync(CancellationToken token) =>
         _gate is null ? new(Caller.Node) : _gate.IdentifyAsync(_origin, token);
+
+    /// <inheritdoc cref="StreamLogin.FindEnd"/>
+    public EtcdException? FindEndOfLogin() => _gate is null ? null : _origin.Login!.FindEnd(_gate.Auth);
 
     /// <summary>Logs one request of a stream.</summary>
     /// <param name="refusal">The reason for refusing the request; null if it was accepted.</param>

@@ -43,6 +43,9 @@ internal readonly record struct CallOrigin(ICallMetadata Metadata, bool IsGatewa
     /// <summary>Receives the caller's name for the logs; null if the call is not logged.</summary>
     public CallerName? Caller { get; init; }
 
+    /// <summary>Receives the login of a stream; null for other calls.</summary>
+    public StreamLogin? Login { get; init; }
+
     /// <inheritdoc cref="CallToken.Recipient"/>
     public IRecipient? Recipient { get; init; }
 
@@ -126,6 +129,8 @@ internal sealed class RpcGate(
 
     public bool IsAuthEnabled => store.State.Auth.IsEnabled;
 
+    public AuthState Auth => store.State.Auth;
+
     public bool HasKerberos => identities?.Kerberos.IsConfigured == true;
 
     /// <inheritdoc cref="ReplicatedStore.HearCallerAsync"/>
@@ -182,7 +187,8 @@ internal sealed class RpcGate(
                 var identity = await identities.FindAsync(text, origin.Metadata, auth, token) ?? throw EtcdErrors.InvalidAuthToken;
                 RefuseEnded(identity.User, text);
                 origin.Caller?.Workload = identity.Workload;
-                return Logged(Caller.User(identity.User, auth.Revision, identity.Workload.Author), origin);
+                var workload = Caller.User(identity.User, auth.Revision, identity.Workload.Author);
+                return await AcceptAsync(workload, text, origin, token);
             }
 
             var caller = await tokens.FindAsync(text, token) ?? throw EtcdErrors.InvalidAuthToken;
@@ -192,7 +198,7 @@ internal sealed class RpcGate(
             }
 
             RefuseEnded(caller.Name, text);
-            return Logged(caller, origin);
+            return await AcceptAsync(caller, text, origin, token);
         }
 
         if (!node.Options.ClientTls.LogsInByCertificate || origin.CommonName is not { } name)
@@ -253,6 +259,12 @@ internal sealed class RpcGate(
             node.OnFault(error);
         }
     }
+
+    private ValueTask<Caller> AcceptAsync(
+        Caller caller, string text, CallOrigin origin, CancellationToken token) =>
+        origin.Login is null || origin.Login.TryBegin(caller, text, Auth)
+            ? new(Logged(caller, origin))
+            : IdentifyAsync(origin, token);
 
     private static Caller Logged(Caller caller, CallOrigin origin)
     {

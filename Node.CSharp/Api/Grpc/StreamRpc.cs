@@ -275,7 +275,8 @@ internal sealed class ServerStreamRpc<TRequest, TResponse>(
 
         var request = typed.Current;
         await _scope.RunAsync(
-            (identity, ended) => handler(request, typed, identity, ended),
+            (identity, ended) =>
+                handler(request, new LoginWriter<TResponse>(typed, identity), identity, ended),
             servedByLearner?.Invoke(request) == true,
             request,
             origin,

@@ -1,4 +1,4 @@
-// Ends watchers whose user may no longer read their keys, or whose identity token is no longer accepted.
+// Ends watchers whose user may no longer read their keys, or whose login has ended.
 using Kv.Core.Auth;
 using Kv.Core.Mvcc;
 using Kv.Node.Protocol;
@@ -28,10 +28,13 @@ internal sealed partial class WatchStream
     }
 
     /// <summary>Call this after taking changes and before sending them, so that none is newer than the checked permissions.</summary>
-    private ValueTask EndForbiddenAsync(CancellationToken token) =>
-        _hub.Newest.Auth is { IsEnabled: true } auth && auth != _checked && _watchers.Count > 0 ? EndForbiddenAsync(auth, token) : default;
+    /// <param name="hasUnsent">False if no changes are taken and unsent.</param>
+    private ValueTask EndForbiddenAsync(bool hasUnsent, CancellationToken token) =>
+        _hub.Newest.Auth is { IsEnabled: true } auth && auth != _checked && _watchers.Count > 0
+            ? EndForbiddenAsync(auth, hasUnsent, token)
+            : default;
 
-    private async ValueTask EndForbiddenAsync(AuthState auth, CancellationToken token)
+    private async ValueTask EndForbiddenAsync(AuthState auth, bool hasUnsent, CancellationToken token)
     {
         _checked = auth;
         try
@@ -51,6 +54,11 @@ internal sealed partial class WatchStream
                 await EndAsync(watcher, ReasonOf(StoreErrors.ToException(error)), token);
             }
         }
+
+        if (_watchers.Count > 0 && _identity.FindEndOfLogin() is { } refusal)
+        {
+            await EndLoginAsync(refusal, hasUnsent, token);
+        }
     }
 
     /// <summary>Call this while no changes are taken and unsent.</summary>
@@ -62,17 +70,35 @@ internal sealed partial class WatchStream
         }
         catch (EtcdException refusal)
         {
-            // Clients resume with a new token. The last event of an idle watch may have been compacted, so they need its position.
-            var (routed, unsent) = AdoptDropped() ? (0, []) : TakeAll();
-            if ((unsent.Count == 0 ? routed : _watchers.Count == 1 ? unsent[0].Rows[0].ModRevision - 1 : 0) is > 0 and var position)
-            {
-                await _writer.WriteProgressAsync(position, NoWatcher, token);
-            }
-
-            foreach (var watcher in _watchers.Values.ToArray())
-            {
-                await EndAsync(watcher, ReasonOf(refusal), token);
-            }
+            await EndLoginAsync(refusal, hasUnsent: false, token);
         }
+    }
+
+    /// <summary>Ends all watchers. Clients resume them with a new token.</summary>
+    private async ValueTask EndLoginAsync(EtcdException refusal, bool hasUnsent, CancellationToken token)
+    {
+        // The last event of an idle watch may have been compacted, so clients need its position.
+        if (!hasUnsent && TakePosition() is > 0 and var position)
+        {
+            await _writer.WriteProgressAsync(position, NoWatcher, token);
+        }
+
+        foreach (var watcher in _watchers.Values.ToArray())
+        {
+            await EndAsync(watcher, ReasonOf(refusal), token);
+        }
+    }
+
+    /// <summary>Discards the queued changes, and returns the revision up to which all changes have been sent;
+    /// 0 if that is unknown.</summary>
+    private long TakePosition()
+    {
+        var (routed, unsent) = AdoptDropped() ? (0, []) : TakeAll();
+        if (unsent.Count == 0)
+        {
+            return routed;
+        }
+
+        return _watchers.Count == 1 ? unsent[0].Rows[0].ModRevision - 1 : 0;
     }
 }

@@ -174,7 +174,7 @@ internal sealed partial class WatchStream : IWatcherOwner, IDisposable
     /// <summary>Does one piece of work. Returns false if there was none.</summary>
     private async ValueTask<bool> RunOnceAsync(CancellationToken token)
     {
-        await EndForbiddenAsync(token);
+        await EndForbiddenAsync(hasUnsent: false, token);
         if (_endsWithLogin && _watchers.Count > 0)
         {
             await CheckLoginAsync(token);
@@ -196,7 +196,7 @@ internal sealed partial class WatchStream : IWatcherOwner, IDisposable
         {
             foreach (var part in await CatchUpAsync(token))
             {
-                await EndForbiddenAsync(token);
+                await EndForbiddenAsync(hasUnsent: true, token);
                 if (!_ended.Contains(part.Watcher.Id))
                 {
                     await SendOrCancelAsync(part.Watcher, _writer.WriteEventsAsync(part, token), token);
@@ -217,7 +217,7 @@ internal sealed partial class WatchStream : IWatcherOwner, IDisposable
 
     private async ValueTask SendAsync(Watcher watcher, RowBuffer rows, CancellationToken token)
     {
-        await EndForbiddenAsync(token);
+        await EndForbiddenAsync(hasUnsent: true, token);
         if (_ended.Contains(watcher.Id))
         {
             return;

@@ -24,6 +24,7 @@ public sealed class CallRulesTests
         ["too large"] = RefusalException.TooLarge.At("m"),
         ["no lease"] = RefusalException.NoLease.At("m"),
         ["unknown"] = Refusal(RpcCode.Unknown, "unexpected"),
+        ["signed out"] = Refusal(RpcCode.Unauthenticated, "auth: the user has signed out"),
         ["learner"] = Refusal(RpcCode.Unavailable, "etcdserver: rpc not supported for learner"),
         ["other cluster"] = Refusal(RpcCode.FailedPrecondition, ExpectedCluster.Refusal(2, 1, false)),
     };
@@ -37,6 +38,7 @@ public sealed class CallRulesTests
     [InlineData("no leader", RepeatAtOtherMember, ReportUnknownOutcome)]
     [InlineData("timed out", RepeatAtOtherMember, ReportUnknownOutcome)]
     [InlineData("old token", RepeatWithNewLogin, RepeatWithNewLogin)]
+    [InlineData("signed out", RepeatWithNewLogin, RepeatWithNewLogin)]
     [InlineData("disk full", RepeatAtOtherMember, RepeatAtOtherMember)]
     [InlineData("overloaded", RepeatAtOtherMember, RepeatAtOtherMember)]
     [InlineData("too large", ReportRefusal, ReportUnknownOutcome)]
