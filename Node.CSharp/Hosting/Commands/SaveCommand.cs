@@ -24,7 +24,7 @@ internal sealed class SaveCommand
         Names = SettingNames.Flags with { Timeout = "--dial-timeout" },
     };
 
-    private Uri _endpoint = ParseEndpoint("127.0.0.1:2379");
+    private string _endpoint = "127.0.0.1:2379";
     private TimeSpan _timeout = TimeSpan.FromSeconds(10);
     private string _clusterKeyFile = "";
     private string _user = "";
@@ -32,7 +32,10 @@ internal sealed class SaveCommand
 
     private CommandSyntax Syntax => new("snapshot save", Summary,
     [
-        new("endpoints", "URL", "URL of one node.", text => _endpoint = ParseEndpoint(text)) { Default = _endpoint.OriginalString },
+        new("endpoints", "URL", "URL of one node.", text => _endpoint = CheckEndpoint(text))
+        {
+            Default = _endpoint,
+        },
         new("cacert", "PATH", "CA certificates to verify the node with, in PEM.", text => _settings = _settings with { AuthorityFile = text }),
         new("cert", "PATH", "Client certificate, in PEM.", text => _settings = _settings with { CertificateFile = text }),
         new("key", "PATH", "Private key of the client certificate, in PEM.", text => _settings = _settings with { KeyFile = text }),
@@ -62,11 +65,15 @@ internal sealed class SaveCommand
         try
         {
             using var connection = new Connection(command.ReadSettings());
-            await PrivateFiles.WriteWholeAsync(path, file => command.DownloadAsync(connection, file));
+            await PrivateFiles.WriteWholeAsync(path, file => DownloadAsync(connection, file));
         }
-        catch (Exception problem) when (problem is KvException or FormatException)
+        catch (FormatException problem)
         {
-            var source = command._endpoint.OriginalString;
+            throw new IOException($"cannot get a snapshot: {problem.Message}", problem);
+        }
+        catch (KvException problem)
+        {
+            var source = command._endpoint;
             var reason = problem.Message.Replace($"{source}: ", "", StringComparison.Ordinal).Replace(source, "it", StringComparison.Ordinal);
             throw new IOException($"cannot get a snapshot from {source}: {reason}", problem);
         }
@@ -75,20 +82,35 @@ internal sealed class SaveCommand
         return 0;
     }
 
-    private static Uri ParseEndpoint(string text) =>
-        text.Contains(',', StringComparison.Ordinal)
-            ? throw new FormatException("expected one node, because snapshots of several nodes differ")
-            : Uri.TryCreate(text.Contains("://", StringComparison.Ordinal) ? text : "http://" + text, UriKind.Absolute, out var url)
-                && url.Scheme is "http" or "https"
-                ? url
-                : throw new FormatException("expected a URL such as http://127.0.0.1:2379");
+    /// <summary>Returns the settings with which the command would connect.</summary>
+    internal static ClientSettings SettingsOf(IReadOnlyList<string> arguments)
+    {
+        var command = new SaveCommand();
+        command.Syntax.Parse(arguments);
+        return command.ReadSettings();
+    }
+
+    /// <summary>Keeps the text as it was written, because only an explicit http:// allows an unencrypted
+    /// password.</summary>
+    private static string CheckEndpoint(string text)
+    {
+        if (text.Contains(',', StringComparison.Ordinal))
+        {
+            throw new FormatException("expected one node, because snapshots of several nodes differ");
+        }
+
+        var url = text.Contains("://", StringComparison.Ordinal) ? text : "http://" + text;
+        return Uri.TryCreate(url, UriKind.Absolute, out var parsed) && parsed.Scheme is "http" or "https"
+            ? text
+            : throw new FormatException("expected a URL such as http://127.0.0.1:2379");
+    }
 
     private static TimeSpan ParseTimeout(string text) =>
         GoDuration.Parse(text) is { Ticks: > 0 } time
             ? Durations.Clamp(time)
             : throw new FormatException("expected a duration such as 30s");
 
-    private async Task<string> DownloadAsync(Connection connection, FileStream file)
+    private static async Task<string> DownloadAsync(Connection connection, FileStream file)
     {
         try
         {
@@ -96,7 +118,7 @@ internal sealed class SaveCommand
         }
         catch (KvException problem) when (file.Length == 0 && !problem.Message.StartsWith("etcdserver: ", StringComparison.Ordinal))
         {
-            if (await GatewayDownload.TryAsync(connection.Settings, _endpoint, file))
+            if (await GatewayDownload.TryAsync(connection.Settings, connection.Endpoints[0].Url, file))
             {
                 return "";
             }
@@ -110,10 +132,14 @@ internal sealed class SaveCommand
         var (user, password) = _password is not null || _user.Length == 0 ? (_user, _password ?? "")
             : _user.Split(':', 2) is [var name, var given] ? (name, given)
             : (_user, System.Console.IsInputRedirected ? System.Console.ReadLine() ?? "" : HiddenInput.Read("Password: "));
-        _endpoint = new Uri($"{(_clusterKeyFile.Length > 0 ? "https" : _endpoint.Scheme)}://{_endpoint.Host}:{_endpoint.Port}");
+        var hasScheme = _endpoint.Contains("://", StringComparison.Ordinal);
+        var url = new Uri(hasScheme ? _endpoint : "http://" + _endpoint);
+        var scheme = hasScheme ? url.Scheme + "://" : "";
+        _endpoint = $"{(_clusterKeyFile.Length > 0 ? "https://" : scheme)}{url.Host}:{url.Port}";
         var settings = _settings with
         {
-            Endpoints = [_endpoint.OriginalString],
+            Endpoints = [_endpoint],
+            PlainLogins = ClientSettings.PlainLoginsFor([_endpoint]),
             User = user,
             Password = password,
             DialTimeout = _timeout,
