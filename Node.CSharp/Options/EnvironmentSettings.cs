@@ -38,8 +38,9 @@ internal static class EnvironmentSettings
 
     /// <summary>Rejects variables whose names are misspellings of settings. Other unknown names are allowed,
     /// because other programs and Kubernetes services use variables with the same prefixes.</summary>
+    /// <param name="given">The settings of the flags and the known variables.</param>
     /// <exception cref="OptionsException">A variable is misspelled.</exception>
-    public static void RefuseMisspelled(IReadOnlyDictionary<string, string> environment)
+    public static void RefuseMisspelled(IReadOnlyDictionary<string, string> environment, List<Setting> given)
     {
         foreach (var (name, value) in environment.OrderBy(variable => variable.Key, StringComparer.Ordinal))
         {
@@ -54,6 +55,7 @@ internal static class EnvironmentSettings
             var meant = FlagTable.Rows.FirstOrDefault(flag => flag.HasEffect
                 && flag.Name.Contains('-', StringComparison.Ordinal)
                 && Spelling.IsSlip(name[prefix.Length..], flag.Name));
+            meant ??= FindUnsetFile(name[prefix.Length..], given);
             if (meant is not null)
             {
                 throw new OptionsException(
@@ -61,6 +63,14 @@ internal static class EnvironmentSettings
             }
         }
     }
+
+    /// <summary>Returns the flag whose variable lacks only _FILE, as in ETCD_BACKUP_KEY. A flag that is set
+    /// does not count, because scripts pass such variables on: --peer-cert-file=$ETCD_PEER_CERT.</summary>
+    private static OptionFlag? FindUnsetFile(string name, List<Setting> given) =>
+        FlagTable.Rows.FirstOrDefault(flag => flag.HasEffect
+            && name.Contains('_', StringComparison.Ordinal)
+            && flag.EnvironmentName("") == name + "_FILE"
+            && !given.Exists(setting => setting.Flag == flag));
 
     private static Setting? ReadOne(OptionFlag flag, IReadOnlyDictionary<string, string> environment)
     {

@@ -111,7 +111,7 @@ internal static class OptionsLoader
                 : setting);
         }
 
-        EnvironmentSettings.RefuseMisspelled(environment);
+        EnvironmentSettings.RefuseMisspelled(environment, [.. flags, .. variables]);
         foreach (var variable in variables)
         {
             if (flags.Any(flag => flag.Flag == variable.Flag))

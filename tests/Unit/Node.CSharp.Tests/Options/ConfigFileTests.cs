@@ -121,11 +121,24 @@ public sealed class ConfigFileTests : IDisposable
     public void Empty_keys_and_anchors_and_etcds_settings_without_effect_are_accepted(string text) =>
         Assert.Null(Record.Exception(() => ConfigFile.Parse(text, "node.yml", [])));
 
+    [Fact]
+    public void A_variable_without_the_suffix_of_its_file_is_accepted_if_that_file_is_set()
+    {
+        var variables = new Dictionary<string, string> { ["ETCD_BACKUP_KEY"] = "/backup.key" };
+
+        var loaded = OptionsLoader.Load(["--backup-to=/backup", "--backup-key-file=/backup.key"], variables);
+
+        Assert.Equal("/backup.key", loaded.Options.Backup.KeyFile);
+    }
+
     [Theory]
     [InlineData("ETCD_TRUSTED_CA_FLE", "/ca.pem", "ETCD_TRUSTED_CA_FILE")]
     [InlineData("KV_CLIENT_CERT_ATUH", "true", "KV_CLIENT_CERT_AUTH")]
     [InlineData("ETCD_client_cert_auth", "true", "ETCD_CLIENT_CERT_AUTH")]
     [InlineData("ETCD_DATADIR", "/d", "ETCD_DATA_DIR")]
+    [InlineData("ETCD_BACKUP_KEY", "/backup.key", "ETCD_BACKUP_KEY_FILE")]
+    [InlineData("KV_TRUSTED_CA", "/ca.pem", "KV_TRUSTED_CA_FILE")]
+    [InlineData("ETCD_KEY", "/client.key", null)]
     [InlineData("ETCD_HOSTS", "a", null)]
     [InlineData("ETCD_SERVICE_PORT_CLIENT_TLS", "2379", null)]
     [InlineData("ETCD_CACERT", "/ca.pem", null)]
