@@ -6,14 +6,12 @@ namespace Kv.Node.Options;
 internal static class YamlText
 {
     /// <summary>Parses a text that contains a map; returns null if it is empty.</summary>
-    /// <param name="isWhole">Whether further documents are an error. etcd ignores them.</param>
-    /// <exception cref="OptionsException">The text is not YAML or not a map.</exception>
-    public static YamlMap? Parse(string text, string fileName, bool isWhole = false)
+    /// <exception cref="OptionsException">The text is not one YAML document with a map.</exception>
+    public static YamlMap? Parse(string text, string fileName)
     {
         try
         {
-            var reader = new YamlReader(text);
-            return (isWhole ? reader.ReadSingleDocument() : reader.ReadDocument()) switch
+            return new YamlReader(text).ReadSingleDocument() switch
             {
                 null or YamlScalar { IsNull: true } => null,
                 YamlMap map => map,

@@ -31,7 +31,7 @@ internal sealed partial class IdentityRules(string path)
     public IssuerRules[] Parse(byte[] content)
     {
         var name = Path.GetFileName(path);
-        var document = YamlText.Parse(TextFile.Decode(content, name), name, isWhole: true)
+        var document = YamlText.Parse(TextFile.Decode(content, name), name)
             ?? new YamlMap(1, []);
         var map = Map(document, "the file", "issuers", "kerberos");
         Kerberos = map.Find("kerberos") is { } section ? ReadKerberos(section) : null;

@@ -60,7 +60,7 @@ public sealed class ConfigFileTests : IDisposable
             "keys of old releases",
             "snapshot-count: 5\nlog-output: default\nclient-transport-security:\n  ca-file: /none.pem\n"
         },
-        { "parts taken over", "x-common: &common\n  snapshot-count: 5\n  max-request-bytes: 9\n<<: *common\nmax-request-bytes: 1000\n---\nname: b\n" },
+        { "parts taken over", "x-common: &common\n  snapshot-count: 5\n  max-request-bytes: 9\n<<: *common\nmax-request-bytes: 1000\n---\n" },
         { "blanks and tabs", "snapshot-count:\t77  \n\nmax-request-bytes:    1000 # bytes\t\n..." },
     };
 

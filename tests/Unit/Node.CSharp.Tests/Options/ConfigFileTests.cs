@@ -77,6 +77,16 @@ public sealed class ConfigFileTests : IDisposable
     public void An_empty_file_sets_nothing(string text) => Assert.Empty(ConfigFile.Parse(text, "node.yml", []));
 
     [Fact]
+    public void A_second_document_stops_the_start()
+    {
+        const string Text = "name: a\n---\nclient-cert-auth: true\n";
+
+        var problem = Assert.Throws<OptionsException>(() => ConfigFile.Parse(Text, "node.yml", []));
+
+        Assert.StartsWith("node.yml(3): only one YAML document", problem.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void An_empty_key_file_stops_the_start_only_if_there_is_a_backup()
     {
         Dictionary<string, string> none = [];
