@@ -242,7 +242,7 @@ initial-cluster: default=http://127.0.0.1:$($port + 1)
     if (-not (Test-Path -LiteralPath "$data/data/member")) {
         [System.IO.File]::AppendAllText($settings, @'
 
-# auto keeps 30 days of history, or 24 hours if it is large. You can also set a duration; 0 keeps all.
+# auto keeps 1 to 30 days of history, depending on its size. You can also set a duration; 0 keeps all.
 auto-compaction-retention: auto
 quota-auto-clear: true
 '@)

@@ -139,7 +139,7 @@ initial-cluster: default=http://127.0.0.1:2380
 YAML
   # Data of an earlier installation keeps its history.
   [ -e "$root$state/data/member" ] || cat >>"$root$settings" <<'YAML'
-# auto keeps 30 days of history, or 24 hours if it is large. You can also set a duration; 0 keeps all.
+# auto keeps 1 to 30 days of history, depending on its size. You can also set a duration; 0 keeps all.
 auto-compaction-retention: auto
 quota-auto-clear: true
 YAML

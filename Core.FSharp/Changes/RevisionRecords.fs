@@ -201,6 +201,22 @@ module internal RevisionRecords =
                 CommentBytes = records.CommentBytes - freed
         }
 
+    /// The bytes of each comment, newest first, with the lowest compact revision that frees them.
+    let comments (records: RevisionRecords) : struct (Revision * int64) seq =
+        seq {
+            let mutable next = Int64.MaxValue
+
+            for position in records.Full.Weight .. -1 .. 0 do
+                let page = pageAt position records
+
+                if page.Length > 0 && page.Page.HasComments then
+                    for run in Seq.rev (page.Runs()) do
+                        yield struct (next, bytesOf run)
+                        next <- run.First
+
+                next <- page.First
+        }
+
     /// The remaining runs, oldest first. They do not depend on how the pages are divided.
     let all (records: RevisionRecords) : RecordRun seq =
         seq {

@@ -3,30 +3,41 @@
 namespace Kv.Core.Rules
 
 open System
-open Kv.Core.Apply
+open Kv.Core
+
+/// The facts for one step of the automatic retention. An age counts only if a majority confirms it.
+[<NoComparison>]
+type RetentionFacts = {
+    /// The oldest revision to which a compaction would remove anything.
+    Next: Revision
+    /// See `HistoryBudget.RevisionToFit`.
+    ToFit: Revision
+    /// The latest revision that is older than `HistoryRetention.Longest`; 0 if there is none.
+    BeforeLongest: Revision
+    /// The same for `HistoryRetention.Shortest`.
+    BeforeShortest: Revision
+    /// The same for `HistoryRetention.AfterStep`.
+    BeforeStep: Revision
+}
 
 [<AbstractClass; Sealed>]
 type HistoryRetention private () =
-    [<Literal>]
-    static let SmallBytes = 67_108_864L
-
-    /// A history that takes this fraction of the store's limit is not small.
-    [<Literal>]
-    static let LimitShare = 10L
-
     static member Shortest = TimeSpan.FromHours 24.0
     static member Longest = TimeSpan.FromDays 30.0
 
-    /// The period to keep in this state. `limitBytes` is the limit of the store; 0 if it has none.
-    static member For(state: StoreState, limitBytes: int64) : TimeSpan =
-        let small =
-            if limitBytes > 0L then
-                min SmallBytes (limitBytes / LimitShare)
-            else
-                SmallBytes
+    /// The period that one step leaves of a history with this age. The history of quiet weeks is so small
+    /// that the budget alone would remove all of it in the first hour of a busy writer.
+    static member AfterStep(age: TimeSpan) : TimeSpan =
+        max HistoryRetention.Shortest (age * 0.9)
 
-        // Compacted rows count until they are removed, and must not cost the remaining history.
-        if state.RowBytes - state.LiveBytes < small || not state.IsSwept then
-            HistoryRetention.Longest
-        else
-            HistoryRetention.Shortest
+    /// The revision to compact to. A result below `facts.Next` means that nothing is due.
+    static member Target(facts: RetentionFacts) : Revision =
+        // Only the leader has measured the age for the step. If the majority finds no revision of that
+        // age, the leader's clock is wrong, and that must not suspend the budget.
+        let allowed =
+            if facts.BeforeStep >= facts.Next then
+                min facts.BeforeStep facts.BeforeShortest
+            else
+                facts.BeforeShortest
+
+        max facts.BeforeLongest (min facts.ToFit allowed)

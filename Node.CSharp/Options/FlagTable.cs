@@ -165,7 +165,7 @@ internal static partial class FlagTable
             },
             o => o.AutoCompaction.Mode),
         Text("auto-compaction-retention", Storage, "TIME|COUNT|auto",
-            "History to keep: a duration, hours or revisions; 0: all; auto: 30 days, or 1 day if large.",
+            "History to keep: a duration, hours or revisions; 0: all; auto: 1 to 30 days, by its size.",
             (o, v) => o with { AutoCompaction = o.AutoCompaction with { Retention = v } },
             o => o.AutoCompaction.Retention),
     ];

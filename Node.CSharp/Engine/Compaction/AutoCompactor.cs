@@ -12,7 +12,8 @@ namespace Kv.Node.Engine.Compaction;
 /// <summary>Implements --auto-compaction-mode and --auto-compaction-retention. Only the leader compacts. In
 /// periodic mode, a majority of the voters must confirm the age of the revision.</summary>
 internal sealed class AutoCompactor(
-    NodeContext node, ReplicatedStore store, StoreQuota quota, Leadership leadership, ExpiryPoll poll)
+    NodeContext node, ReplicatedStore store, StoreQuota quota, Leadership leadership, ExpiryPoll poll,
+    RevisionAges ages)
 {
     private readonly AutoCompactionOptions _options = node.Options.AutoCompaction;
     private readonly CompactionSchedule _schedule = new(node.Options.AutoCompaction, node.Clock);
@@ -27,7 +28,7 @@ internal sealed class AutoCompactor(
         {
             var poll = new ExpiryPoll(node, replication.Store, replication.Calls, network, ages);
             var compactor = new AutoCompactor(
-                node, replication.Store, replication.Quota, replication.Leadership, poll);
+                node, replication.Store, replication.Quota, replication.Leadership, poll, ages);
             node.Timers.Housekeeping.Every(EngineTimers.CheckInterval, compactor.Check);
         }
     }
@@ -45,10 +46,7 @@ internal sealed class AutoCompactor(
 
         try
         {
-            var target = _options.Revisions > 0
-                ? store.State.Revision - _options.Revisions
-                : await poll.RunAsync(PeriodFor(store.State));
-            if (target is not { } revision)
+            if (await FindTargetAsync(store.State) is not { } revision)
             {
                 node.Logger.AutoCompactionUnconfirmed(_schedule.RetryInterval);
             }
@@ -63,9 +61,32 @@ internal sealed class AutoCompactor(
         }
     }
 
-    private TimeSpan PeriodFor(StoreState state) => _options.Retention == AutoCompactionOptions.Auto
-        ? HistoryRetention.For(state, quota.BindingLimitFor(state))
-        : _options.Period;
+    /// <returns>The revision to compact to; null if too few voters responded.</returns>
+    private async Task<long?> FindTargetAsync(StoreState state)
+    {
+        if (_options.Revisions > 0)
+        {
+            return state.Revision - _options.Revisions;
+        }
+
+        if (_options.Retention != AutoCompactionOptions.Auto)
+        {
+            return await poll.RunAsync(_options.Period);
+        }
+
+        var next = Math.Max(1, state.CompactRevision) + 1;
+        if (await poll.RunAsync(HistoryRetention.Longest) is not { } beforeLongest
+            || await poll.RunAsync(HistoryRetention.Shortest) is not { } beforeShortest
+            || await poll.RunAsync(HistoryRetention.AfterStep(ages.AgeOf(next))) is not { } beforeStep)
+        {
+            return null;
+        }
+
+        // The search can visit hundreds of thousands of rows, which would delay the other timers.
+        var (budget, toFit) = (HistoryBudget.For(quota.BindingLimitFor(state)), 0L);
+        await node.RunInBackground(() => { toFit = HistoryBudget.RevisionToFit(state, budget); });
+        return HistoryRetention.Target(new(next, toFit, beforeLongest, beforeShortest, beforeStep));
+    }
 
     private async Task CompactAsync(long revision, ulong term)
     {

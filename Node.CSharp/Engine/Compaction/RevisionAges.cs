@@ -36,6 +36,10 @@ internal sealed class RevisionAges(RevisionTimes times, TimeProvider clock)
         }
     }
 
+    /// <summary>Returns how long this member has known a revision, including jumps of its clock.</summary>
+    public TimeSpan AgeOf(long revision) =>
+        TimeSpan.FromMilliseconds(times.AgeOf(revision, clock.GetUtcNow().ToUnixTimeMilliseconds()).Age);
+
     /// <summary>Call this regularly, also on followers.</summary>
     public void NoteJumps()
     {

@@ -110,8 +110,11 @@ internal sealed class SpaceRun(World world)
         _chance.NextBytes(value);
         var put = Requests.Put($"k{_chance.Below(world.Swarm.Keys)}", "");
         put.Value = ByteString.CopyFrom(value);
-        return Call(member, node => node.Kv.PutAsync(put, Caller.Nobody, default).AsTask());
+        return Put(member, put, Caller.Nobody);
     }
+
+    public Answer<bool> Put(SimMember member, PutRequest put, Caller caller) =>
+        Call(member, node => node.Kv.PutAsync(put, caller, default).AsTask());
 
     public void Pass(double seconds)
     {

@@ -137,17 +137,6 @@ let ``the record of a put takes a few bytes and no object`` () =
     let added = allocated (enabled().State) - allocated (TestStore().State)
     Assert.InRange(added, 1L, 6L * int64 count)
 
-[<Fact>]
-let ``the automatic retention is short only while the history is large`` () =
-    let store = TestStore()
-
-    for key in [ "a"; "b"; "a" ] do
-        store.Put(key, String('v', 839)) |> ignore
-
-    Assert.Equal(TimeSpan.FromDays 30.0, HistoryRetention.For(store.State, 0L))
-    Assert.Equal(TimeSpan.FromDays 30.0, HistoryRetention.For(store.State, 10_010L))
-    Assert.Equal(TimeSpan.FromHours 24.0, HistoryRetention.For(store.State, 10_000L))
-
 /// A listed change as text: revision, key, value, previous value and record.
 type private Listed = int64 * string * string * string * string
 
@@ -287,6 +276,30 @@ let ``pages of changes match a model before and after compactions and snapshots`
                 expected |> List.sortBy (fun (revision, key, _, _, _) -> -revision, key),
                 listAll state request
             )
+
+[<Property(MaxTest = 6)>]
+let ``the history fits into its budget at the revision found and at no earlier one`` (seed: int) =
+    let random = Random seed
+    let store = enabled ()
+    randomHistory random store 20 |> ignore
+    // The compacted rows stay in memory, and must not count.
+    store.Compact(int64 (random.Next(2, 100)))
+
+    let historyAt (revision: Revision) : int64 =
+        let copy = TestStore store.State
+
+        if revision > copy.State.CompactRevision then
+            copy.Compact revision
+
+        copy.Sweep()
+        copy.State.SizeBytes - copy.State.LiveBytes
+
+    let whole = historyAt 0L
+    Assert.Equal(0L, HistoryBudget.RevisionToFit(store.State, whole))
+
+    for budget in whole - 1L :: [ for _ in 1..10 -> random.NextInt64(5_000L, whole) ] do
+        let revision = HistoryBudget.RevisionToFit(store.State, budget)
+        Assert.InRange(budget, historyAt revision, historyAt (revision - 1L) - 1L)
 
 [<Fact>]
 let ``the history of a single key includes its version from before the compaction`` () =
