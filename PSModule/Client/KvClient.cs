@@ -99,7 +99,7 @@ internal sealed class KvClient : IDisposable
 
     /// <summary>Gets the status of this endpoint.</summary>
     public Task<StatusResponse> StatusAsync(KvEndpoint endpoint, Call call) =>
-        SendToAsync<StatusResponse>(endpoint, HttpMember.StatusPath, EmptyRequest.Instance, call);
+        SendToAsync<StatusResponse>(endpoint, HttpMember.StatusPath, new StatusQuery(History: true), call);
 
     /// <summary>Sends a request for which the core has no message.</summary>
     public Task<T> SendAsync<T>(string path, object request, bool isRepeatable, KvCall call)

@@ -35,6 +35,17 @@ public sealed class KvClusterStatus : KvClusterItem
                 .Select(static same => $"{string.Join(", ", same)}: {same.Key}"),
         ];
         Warning = [.. members.SelectMany(static m => m.Report?.Warnings ?? []).Distinct()];
+        // A member may not have applied the latest compaction, and a new one knows only recent times.
+        var history = members.Select(static m => m.Report).Where(static report => report?.OldestRevision > 0)
+            .OrderByDescending(static report => report!.OldestRevision)
+            .ThenBy(static report => report!.HistorySince)
+            .FirstOrDefault();
+        if (history is not null)
+        {
+            OldestRevision = history.OldestRevision;
+            HistorySince = DateTimeOffset.FromUnixTimeMilliseconds(history.HistorySince).LocalDateTime;
+        }
+
         SetOrigin(connection);
     }
 
@@ -78,6 +89,12 @@ public sealed class KvClusterStatus : KvClusterItem
 
     /// <summary>Conditions that an operator should correct. They do not affect the health.</summary>
     public string[] Warning { get; }
+
+    /// <summary>The oldest revision that can be read; null if no member reports it.</summary>
+    public long? OldestRevision { get; }
+
+    /// <summary>The local time back to which the history reaches; null if no member reports it.</summary>
+    public DateTime? HistorySince { get; }
 
     /// <summary>The continuous backup; null if there is none. It does not affect the health.</summary>
     public KvBackup? Backup { get; internal set; }

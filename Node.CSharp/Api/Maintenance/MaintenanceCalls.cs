@@ -15,6 +15,7 @@ using Kv.Node.Platform;
 using Kv.Node.Protocol;
 using Kv.Node.Protos;
 using Kv.Node.Storage.EtcdFile;
+using Kv.Node.Storage.Times;
 
 namespace Kv.Node.Api.Maintenance;
 
@@ -22,7 +23,7 @@ namespace Kv.Node.Api.Maintenance;
 internal sealed class MaintenanceCalls(
     ReplicatedStore store, RaftLoop loop, Leadership leadership, LeadershipTransfer transfer, StoreQuota quota, KeySpaceHashes hashes,
     EtcdComparison comparison, ValueCleaner cleaner, HealthMonitor health, ResponseHeaders headers,
-    NodeContext node, ClusterClock clock)
+    NodeContext node, ClusterClock clock, RevisionTimes times)
 {
     private const int AlarmsMax = 1_000;
 
@@ -56,6 +57,13 @@ internal sealed class MaintenanceCalls(
         {
             var confirmed = clock.GetConfirmedTime().ToUnixTimeMilliseconds();
             response.Time = confirmed > 0 ? confirmed : -1;
+        }
+
+        if (request.History)
+        {
+            var now = clock.GetUtcNow().ToUnixTimeMilliseconds();
+            response.OldestRevision = Math.Max(1, state.CompactRevision);
+            response.HistorySince = now - times.AgeOf(response.OldestRevision, now).Age;
         }
 
         response.Warnings.Add(node.Warnings.Current);

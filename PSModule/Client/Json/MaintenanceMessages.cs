@@ -33,6 +33,9 @@ internal sealed record MoveLeaderRequest([property: JsonProperty("targetID")] ul
 
 internal sealed record CompactionRequest(long Revision, bool Physical);
 
+/// <summary>etcd and earlier releases ignore the field.</summary>
+internal sealed record StatusQuery(bool History);
+
 internal sealed class StatusResponse : MemberStatus
 {
     public string? Version { get; set; }
@@ -48,6 +51,12 @@ internal sealed class StatusResponse : MemberStatus
     public int LeaderPriority { get; set; }
 
     public long EqualToEtcdAt { get; set; }
+
+    /// <summary>0 from etcd and earlier releases.</summary>
+    public long OldestRevision { get; set; }
+
+    /// <summary>Milliseconds since 1970.</summary>
+    public long HistorySince { get; set; }
 
     public string[]? Errors { get; set; }
 

@@ -51,6 +51,19 @@ Describe 'A cluster' {
         { Compress-KvHistory ($newest - 4) -Confirm:$false } | Should-FailOnce KvRevisionCompacted
     }
 
+    It 'shows how far back its history reaches' {
+        $before = Get-KvClusterStatus
+        $start = Get-Date
+        $revision = (Set-KvKey reach 1 -PassThru).ModRevision
+        Compress-KvHistory $revision -Confirm:$false
+        $after = Get-KvClusterStatus
+        $before.OldestRevision | Should -BeLessThan $revision
+        $after.OldestRevision | Should -Be $revision
+        $after.HistorySince | Should -BeGreaterThan $start.AddSeconds(-2)
+        $after.HistorySince | Should -BeLessOrEqual (Get-Date)
+        $after | Format-List | Out-String | Should -Match 'HistorySince'
+    }
+
     It 'is defragmented, the leader last' {
         $members = Get-KvMember | Optimize-KvStorage -PassThru -Confirm:$false
         $members | Should -HaveCount 3
