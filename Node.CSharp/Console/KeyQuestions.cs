@@ -308,7 +308,7 @@ internal sealed class KeyQuestions(
             gate.Check(origin, servedByLearner: true, servedByFenced: false, requiresLeader: false);
             var found = await gate.ServeAsync(
                 origin,
-                AccessRule.Content,
+                AccessRule.User,
                 caller => answer(question, caller, new CallToken(context.RequestAborted) { Recipient = recipient }),
                 context.RequestAborted);
             context.Response.ContentType = JsonErrors.ContentType;
