@@ -19,7 +19,7 @@ internal sealed class BackupEndpoint(
 {
     public const string Path = "/kv/backup";
 
-    public const string PeriodsPath = Path + "/periods";
+    public const string PeriodsPath = "/kv/backup/periods";
 
     public async Task ServeAsync(HttpContext context)
     {

@@ -1,10 +1,11 @@
+extern alias Own;
+
 using System.Buffers.Text;
 using System.Net;
 using System.Security.Cryptography;
 using System.Text;
 using Etcdserverpb;
 using Google.Protobuf;
-using Google.Protobuf.Reflection;
 using Grpc.Core;
 using Grpc.Net.Client;
 using Harness;
@@ -12,11 +13,13 @@ using V3Electionpb;
 using V3Lockpb;
 using Xunit;
 using Xunit.Abstractions;
+using Protos = Own::Kv.Node.Protos;
 
 namespace ServerTests;
 
-/// <summary>Calls every RPC of every service as each type of user, over gRPC and JSON. The table lists the allowed users; all
-/// others must receive only the error. A new RPC without a row fails the test.</summary>
+/// <summary>Calls every RPC over gRPC and JSON, and every route of Kv's own, as each type of user. The tables
+/// list the allowed users; all others must receive only the error. A new RPC or route without a row fails the
+/// test.</summary>
 public sealed class AuthWalkTests(ITestOutputHelper output)
 {
     /// <summary>The users in the table: one with an invalid token, an anonymous one, one without roles, a reader of [k, l), a
@@ -53,6 +56,24 @@ public sealed class AuthWalkTests(ITestOutputHelper output)
         ("KV/Txn", Guarded(Key), Both),
         ("KV/Txn", Guarded(Other), Root),
         ("KV/Compact", new CompactionRequest { Revision = 1 }, Root),
+        ("Changes/Apply", Change(Txn(Put(Key))), Writers),
+        ("Changes/Apply", Change(Txn(Put(Other))), Root),
+        ("Changes/Apply", Change(Txn(Put(Key, lease: 77))), Root),
+        ("Changes/Apply", Change(Txn(new() { RequestDeleteRange = new() { Key = Last } })), Root),
+        ("Changes/Apply", Change(new() { Compare = { new Compare { Key = Key } } }), Readers),
+        ("Changes/Apply", Change(new() { Failure = { Get(Key) } }), Readers),
+        ("Changes/Apply", Change(Txn(Put(Key)), counted: Key), Both),
+        ("Changes/Apply", Change(Txn(Put(Key)), counted: Other), Root),
+        ("Changes/Apply", Change(Txn(Put(Key)), checkOnly: true), Writers),
+        ("Changes/List", new Protos.Changes.ListRequest { Key = Key }, Readers),
+        ("Changes/List", ListAll(revision: 0, isWhole: false), Root),
+        // Revision 2 has written a key that only root may read, and revision 3 a key in [k, l).
+        ("Changes/List", ListAll(revision: 2, isWhole: false), Root),
+        ("Changes/List", ListAll(revision: 2, isWhole: true), Root),
+        ("Changes/List", ListAll(revision: 3, isWhole: false), Readers),
+        ("Changes/List", ListAll(revision: 3, isWhole: true), Readers),
+        ("Health/Check", new Protos.Health.HealthCheckRequest(), Everybody),
+        ("Health/Watch", new Protos.Health.HealthCheckRequest(), Everybody),
         ("Watch/Watch", Watch(new WatchCreateRequest { Key = Key }), Readers),
         ("Watch/Watch", Watch(new WatchCreateRequest { Key = Key, RangeEnd = Zero() }), Root),
         ("Watch/Watch", Watch(new WatchCreateRequest { RangeEnd = Zero() }), Root),
@@ -110,24 +131,47 @@ public sealed class AuthWalkTests(ITestOutputHelper output)
         ("Auth/AuthDisable", new AuthDisableRequest(), Root),
     ];
 
-    /// <summary>Gateway paths that cannot be derived from the name of the RPC.</summary>
-    private static readonly Dictionary<string, string> Paths = new()
-    {
-        ["KV/Compact"] = "kv/compaction",
-        ["Watch/Watch"] = "watch",
-        ["Cluster/MemberAdd"] = "cluster/member/add",
-        ["Cluster/MemberRemove"] = "cluster/member/remove",
-        ["Cluster/MemberUpdate"] = "cluster/member/update",
-        ["Cluster/MemberPromote"] = "cluster/member/promote",
-        ["Cluster/MemberList"] = "cluster/member/list",
-        ["Maintenance/MoveLeader"] = "maintenance/transfer-leadership",
-        ["Auth/Authenticate"] = "auth/authenticate",
-        ["Auth/UserChangePassword"] = "auth/user/changepw",
-        ["Auth/UserGrantRole"] = "auth/user/grant",
-        ["Auth/UserRevokeRole"] = "auth/user/revoke",
-        ["Auth/RoleGrantPermission"] = "auth/role/grant",
-        ["Auth/RoleRevokePermission"] = "auth/role/revoke",
-    };
+    /// <summary>The ranges [k, l) and [y, z) for the console.</summary>
+    private const string OwnRange = """{"key":"aw==","rangeEnd":"bA==","from":1,"to":2}""";
+    private const string OtherRange = """{"key":"eQ==","rangeEnd":"eg==","from":1,"to":2}""";
+
+    /// <summary>Path, body of a POST or null for a GET, allowed callers.</summary>
+    private static readonly (string Path, string? Body, string Allowed)[] Routes =
+    [
+        ("/kv/revision?at=1", null, Everybody),
+        ("/kv/joins", null, Everybody),
+        ("/kv/backup", null, Everybody),
+        ("/kv/backup?details", null, Root),
+        ("/kv/backup/periods", null, Root),
+        ("/kv/inventory", null, Root),
+        ("/console/api/settings", null, Everybody),
+        ("/console/api/times?revisions=2", null, Everybody),
+        ("/console/api/cluster", null, Users),
+        ("/console/api/yaml", """{"text":"a: 1"}""", Users),
+        ("/console/api/leader?member=1", "{}", Root),
+        ("/console/api/folder", OwnRange, Readers),
+        ("/console/api/folder", OtherRange, Root),
+        ("/console/api/search", OwnRange, Readers),
+        ("/console/api/search", OtherRange, Root),
+        ("/console/api/changes", OwnRange, Readers),
+        ("/console/api/changes", OtherRange, Root),
+        ("/console/api/export", OwnRange, Readers),
+        ("/console/api/export", OtherRange, Root),
+        ("/console/api/tasks", OwnRange, Readers),
+        ("/console/api/tasks", OtherRange, Root),
+        // These two leave out the keys that the user may not read. The refusal of an anonymous caller must
+        // not depend on whether the range has a leased key.
+        ("/console/api/queues", OwnRange, Users),
+        ("/console/api/queues", OtherRange, Users),
+        ("/console/api/leases", OwnRange, Users),
+        ("/console/api/leases", OtherRange, Users),
+        ("/console/api/preview", ConsoleWrite("kc"), Both),
+        ("/console/api/preview", ConsoleWrite("yc"), Root),
+        ("/console/api/apply", ConsoleWrite("kc"), Both),
+        ("/console/api/apply", ConsoleWrite("yc"), Root),
+        // This row ends the tokens, so it is the last one.
+        ("/console/api/signout", "{}", $"anonymous {Users}"),
+    ];
 
     private static readonly JsonFormatter Json = new(JsonFormatter.Settings.Default.WithPreserveProtoFieldNames(true));
 
@@ -138,30 +182,60 @@ public sealed class AuthWalkTests(ITestOutputHelper output)
     private static ByteString Led => ByteString.CopyFromUtf8("ke");
 
     [Fact]
-    public void Every_rpc_is_walked()
+    public void Every_rpc_is_walked() => Assert.Equal(
+        ServerCatalog.Rpcs.Keys.Order(StringComparer.Ordinal),
+        Rows.Select(row => row.Rpc).Distinct().Order(StringComparer.Ordinal));
+
+    [Fact]
+    public void Every_route_is_walked()
     {
-        var known = new[] { RpcReflection.Descriptor, LockRequest.Descriptor.File, LeaderKey.Descriptor.File }
-            .SelectMany(file => file.Services)
-            .SelectMany(service => service.Methods)
-            .Select(method => $"{method.Service.Name}/{method.Name}");
-        Assert.Equal(known.Order(StringComparer.Ordinal), Rows.Select(row => row.Rpc).Distinct().Order(StringComparer.Ordinal));
+        var served = ServerCatalog.ReadRoutes().ToList();
+        Assert.Contains("/console/api/export", served);
+        Assert.Empty(served.Except(Routes.Select(route => route.Path.Split('?')[0])));
     }
 
     [Fact]
-    [Trait("Tier", "interop")]
+    [Trait("Tier", "extended")]
     [Trait("Tier", "ci")]
     public async Task Every_caller_gets_what_the_table_says_and_no_more()
     {
-        using var cluster = await TestCluster.StartAsync(1);
+        using var cluster = await TestCluster.StartAsync(1, "--bcrypt-cost=4");
         var url = cluster.Nodes[0].ClientUrl;
-        await SeedAsync(url);
+        await SeedUsersAsync(url);
+        await SeedDataAsync(url);
         var overGrpc = await WalkAsync(url, GrpcAsync);
-        await EtcdCtl.RunAsync(url, "auth", "enable");
         await SeedDataAsync(url);
         var asJson = await WalkAsync(url, JsonAsync);
+        await SeedDataAsync(url);
         await AssertPeerPortServesNoneAsync(cluster.Nodes[0]);
         output.WriteLine($"{Rows.Length} requests of {Rows.Select(row => row.Rpc).Distinct().Count()} RPCs as {Callers.Length} callers: "
             + $"{overGrpc} calls over gRPC, {asJson} as JSON, all as the table says");
+    }
+
+    [Fact]
+    public async Task Every_route_serves_only_the_callers_in_the_table()
+    {
+        using var cluster = TestCluster.Plan(1, "--bcrypt-cost=4", "--console=write");
+        var backup = Path.Combine(cluster.Directory, "backup");
+        await cluster.Nodes[0].Start("--backup-to", backup).WhenReadyAsync();
+        var url = cluster.Nodes[0].ClientUrl;
+        await SeedUsersAsync(url);
+        await SeedDataAsync(url);
+        var tokens = await LogInAsync(url);
+        List<string> wrong = [];
+        foreach (var (path, body, allowed) in Routes)
+        {
+            foreach (var caller in Callers)
+            {
+                var text = await HttpAsync(url, path, body, tokens[caller]);
+                if (!IsAsAllowed(text, caller, allowed))
+                {
+                    wrong.Add($"{path} {body} as {caller}: {text}");
+                }
+            }
+        }
+
+        Assert.True(wrong.Count == 0, string.Join('\n', wrong));
     }
 
     [Theory]
@@ -255,9 +329,9 @@ public sealed class AuthWalkTests(ITestOutputHelper output)
         using var json = new JsonClient(node.ClientUrl);
         using var http = new HttpClient { BaseAddress = new Uri(node.PeerUrl) };
         http.DefaultRequestHeaders.TryAddWithoutValidation("token", await TokenAsync(json, "root"));
-        foreach (var rpc in Rows.Select(row => row.Rpc).Distinct())
+        foreach (var rpc in ServerCatalog.Rpcs.Values)
         {
-            foreach (var path in new[] { $"/etcdserverpb.{rpc}", $"/v3/{PathOf(rpc)}" })
+            foreach (var path in rpc.JsonPaths.Append($"/{rpc.Service}/{rpc.Method}"))
             {
                 Assert.Equal((path, 404), (path, await PostAsync(path)));
             }
@@ -276,31 +350,38 @@ public sealed class AuthWalkTests(ITestOutputHelper output)
         }
     }
 
-    private static async Task SeedAsync(string url)
+    private static async Task SeedUsersAsync(string url)
     {
-        foreach (var name in new[] { "root", "none", "reader", "writer", "both" })
+        using var json = new JsonClient(url);
+        foreach (var name in Users.Split(' '))
         {
-            await EtcdCtl.RunAsync(url, "user", "add", $"{name}:p");
+            await ChangeAsync("user/add", $$"""{"name":"{{name}}","password":"p"}""");
         }
 
-        await EtcdCtl.RunAsync(url, "user", "grant-role", "root", "root");
-        await EtcdCtl.RunAsync(url, "role", "add", "r");
-        await EtcdCtl.RunAsync(url, "role", "add", "w");
-        await EtcdCtl.RunAsync(url, "role", "grant-permission", "r", "read", "k", "l");
-        await EtcdCtl.RunAsync(url, "role", "grant-permission", "w", "write", "k", "l");
-        foreach (var (user, role) in new[] { ("reader", "r"), ("writer", "w"), ("both", "r"), ("both", "w") })
+        foreach (var (role, kind) in new[] { ("r", "READ"), ("w", "WRITE") })
         {
-            await EtcdCtl.RunAsync(url, "user", "grant-role", user, role);
+            var permission = $$"""{"permType":"{{kind}}","key":"aw==","range_end":"bA=="}""";
+            await ChangeAsync("role/add", $$"""{"name":"{{role}}"}""");
+            await ChangeAsync("role/grant", $$"""{"name":"{{role}}","perm":{{permission}}}""");
         }
 
-        await EtcdCtl.RunAsync(url, "auth", "enable");
-        await SeedDataAsync(url);
+        (string, string)[] grants =
+            [("root", "root"), ("reader", "r"), ("writer", "w"), ("both", "r"), ("both", "w")];
+        foreach (var (user, role) in grants)
+        {
+            await ChangeAsync("user/grant", $$"""{"user":"{{user}}","role":"{{role}}"}""");
+        }
+
+        async Task ChangeAsync(string path, string body) =>
+            Assert.Equal(HttpStatusCode.OK, (await json.PostAsync($"/v3/auth/{path}", body)).Status);
     }
 
-    /// <summary>Creates two leases with a key each, and an election with a leader.</summary>
+    /// <summary>Enables authentication, and creates two leases with a key each and an election with a
+    /// leader.</summary>
     private static async Task SeedDataAsync(string url)
     {
         using var json = new JsonClient(url);
+        Assert.Equal(HttpStatusCode.OK, (await json.PostAsync("/v3/auth/enable", "{}")).Status);
         json.UseToken(await TokenAsync(json, "root"));
         await json.PostAsync("/v3/lease/grant", """{"ID":77,"TTL":6000}""");
         await json.PostAsync("/v3/kv/put", $$"""{"key":"{{JsonClient.Base64("z")}}","lease":77}""");
@@ -312,17 +393,34 @@ public sealed class AuthWalkTests(ITestOutputHelper output)
     private static async Task<string> TokenAsync(JsonClient json, string name) =>
         (string)(await json.PostAsync("/v3/auth/authenticate", $$"""{"name":"{{name}}","password":"p"}""")).Body["token"]!;
 
-    private static async Task<int> WalkAsync(string url, Func<string, string, IMessage, string?, Task<string?>> call)
+    private static async Task<Dictionary<string, string?>> LogInAsync(string url)
     {
         var tokens = new Dictionary<string, string?> { ["garbage"] = "garbage", ["anonymous"] = null };
-        using (var json = new JsonClient(url))
+        using var json = new JsonClient(url);
+        foreach (var name in Users.Split(' '))
         {
-            foreach (var name in Callers.Except(tokens.Keys).ToArray())
-            {
-                tokens[name] = await TokenAsync(json, name);
-            }
+            tokens[name] = await TokenAsync(json, name);
         }
 
+        return tokens;
+    }
+
+    /// <summary>True if the response is the caller's refusal exactly when the caller is not
+    /// allowed.</summary>
+    private static bool IsAsAllowed(string response, string caller, string allowed)
+    {
+        var refusal = caller switch
+        {
+            "garbage" => "etcdserver: invalid auth token",
+            "anonymous" => "etcdserver: user name is empty",
+            _ => "etcdserver: permission denied",
+        };
+        return response.Contains(refusal, StringComparison.Ordinal) != allowed.Split(' ').Contains(caller);
+    }
+
+    private static async Task<int> WalkAsync(string url, Func<string, string, IMessage, string?, Task<string?>> call)
+    {
+        var tokens = await LogInAsync(url);
         var wrong = new List<string>();
         var calls = 0;
         foreach (var (rpc, request, allowed) in Rows)
@@ -336,21 +434,14 @@ public sealed class AuthWalkTests(ITestOutputHelper output)
                 }
 
                 calls++;
-                var refusal = caller switch
-                {
-                    "garbage" => "etcdserver: invalid auth token",
-                    "anonymous" => "etcdserver: user name is empty",
-                    _ => "etcdserver: permission denied",
-                };
-                var isRefused = text.Contains(refusal, StringComparison.Ordinal);
-                if (isRefused == allowed.Split(' ').Contains(caller))
+                if (!IsAsAllowed(text, caller, allowed))
                 {
                     wrong.Add($"{rpc} {request} as {caller}: {text}");
                 }
             }
         }
 
-        Assert.Empty(wrong);
+        Assert.True(wrong.Count == 0, string.Join('\n', wrong));
         return calls;
     }
 
@@ -358,14 +449,9 @@ public sealed class AuthWalkTests(ITestOutputHelper output)
     private static async Task<string?> GrpcAsync(string url, string rpc, IMessage request, string? token)
     {
         using var channel = GrpcChannel.ForAddress(url);
-        var service = rpc.Split('/')[0] switch
-        {
-            "Lock" => "v3lockpb.Lock",
-            "Election" => "v3electionpb.Election",
-            var name => $"etcdserverpb.{name}",
-        };
+        var (service, name, _) = ServerCatalog.Rpcs[rpc];
         var bytes = Marshallers.Create(static (byte[] one) => one, static one => one);
-        var method = new Method<byte[], byte[]>(MethodType.DuplexStreaming, service, rpc.Split('/')[1], bytes, bytes);
+        var method = new Method<byte[], byte[]>(MethodType.DuplexStreaming, service, name, bytes, bytes);
         var metadata = new Metadata();
         if (token is not null)
         {
@@ -392,16 +478,25 @@ public sealed class AuthWalkTests(ITestOutputHelper output)
     /// <summary>Makes the call over HTTP; returns null if the gateway does not support the RPC.</summary>
     private static async Task<string?> JsonAsync(string url, string rpc, IMessage request, string? token)
     {
-        if (rpc == "KV/RangeStream")
+        if (ServerCatalog.Rpcs[rpc].JsonPaths is not [var path, ..])
         {
             return null;
         }
 
+        return await HttpAsync(url, path, Json.Format(request), token);
+    }
+
+    /// <summary>Sends a POST, or a GET if there is no body. Returns the first line of the response.</summary>
+    private static async Task<string> HttpAsync(string url, string path, string? body, string? token)
+    {
         using var http = new HttpClient { BaseAddress = new Uri(url) };
-        using var message = new HttpRequestMessage(HttpMethod.Post, "/v3/" + PathOf(rpc))
+        using var message = new HttpRequestMessage(HttpMethod.Get, path);
+        if (body is not null)
         {
-            Content = new StringContent(Json.Format(request)),
-        };
+            message.Method = HttpMethod.Post;
+            message.Content = new StringContent(body, Encoding.UTF8, "application/json");
+        }
+
         if (token is not null)
         {
             message.Headers.TryAddWithoutValidation("Authorization", token);
@@ -415,21 +510,42 @@ public sealed class AuthWalkTests(ITestOutputHelper output)
         return line;
     }
 
-    private static string PathOf(string rpc)
+    private static string ConsoleWrite(string key) =>
+        $$"""
+        {"action":"Write","key":"{{JsonClient.Base64(key)}}","value":"dg==",
+         "approval":{"id":"{{Convert.ToBase64String(Encoding.UTF8.GetBytes(key.PadRight(16)))}}",
+         "revision":4,"count":1} }
+        """;
+
+    private static RequestOp Get(ByteString key) => new() { RequestRange = new() { Key = key } };
+
+    private static RequestOp Put(ByteString key, long lease = 0) =>
+        new() { RequestPut = new() { Key = key, Lease = lease } };
+
+    private static Protos.Changes.ApplyRequest Change(
+        TxnRequest txn, ByteString? counted = null, bool checkOnly = false)
     {
-        if (Paths.TryGetValue(rpc, out var path))
+        var change = new Protos.Changes.ApplyRequest
         {
-            return path;
+            Txn = Protos.TxnRequest.Parser.ParseFrom(txn.ToByteString()),
+            CheckOnly = checkOnly,
+        };
+        if (counted is not null)
+        {
+            change.Counts.Add(new Protos.Changes.KeyCount { Key = counted });
         }
 
-        var (service, method) = (rpc.Split('/')[0].ToLowerInvariant(), rpc.Split('/')[1].ToLowerInvariant());
-        var name = method.StartsWith(service, StringComparison.Ordinal) && method.Length > service.Length
-            ? method[service.Length..]
-            : method;
-        return service == "auth" && (name.StartsWith("user", StringComparison.Ordinal) || name.StartsWith("role", StringComparison.Ordinal))
-            ? $"auth/{name[..4]}/{name[4..]}"
-            : $"{service}/{name}";
+        return change;
     }
+
+    private static Protos.Changes.ListRequest ListAll(long revision, bool isWhole) => new()
+    {
+        Key = Zero(),
+        RangeEnd = Zero(),
+        MinRevision = revision,
+        MaxRevision = revision,
+        WholeChange = isWhole,
+    };
 
     private static ByteString Zero() => ByteString.CopyFrom(0);
 
