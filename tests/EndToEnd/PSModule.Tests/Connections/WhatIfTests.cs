@@ -32,7 +32,10 @@ public sealed class WhatIfTests
         shell.Run("$null = Connect-KvCluster $a", gateway.Url).WithoutErrors();
         Assert.Empty(shell.Run(script).WithoutErrors().Output);
         Assert.Contains("What if:", shell.Host.Console.Text);
-        Assert.All(gateway.Requests, static request => Assert.Contains(request.Path, Reads));
+        var transactions = gateway.Requests.ToLookup(static request => request.Path == "/v3/kv/txn");
+        Assert.All(transactions[false], static request => Assert.Contains(request.Path, Reads));
+        Assert.All(
+            transactions[true], static request => Assert.DoesNotMatch("request_(?!range)", request.Body));
     }
 
     [Fact]
