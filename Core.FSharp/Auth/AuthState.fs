@@ -86,7 +86,7 @@ type AuthState
         Map.tryFind user tables.Ended |> Option.exists (Map.containsKey digest)
 
     /// The users that may have lost a permission or a login since an older state; null if that can be
-    /// anybody.
+    /// any user.
     member _.RestrictedSince(older: AuthState) : string seq =
         let changes = revision - older.Revision
 

@@ -5,7 +5,7 @@ using Kv.Node.Protocol;
 namespace Kv.Node.Api.Auth;
 
 /// <summary>The login of an open stream. A stream outlives the expiry of its token, as in etcd, so verifying
-/// the token again would not show whether somebody has ended the login on purpose.</summary>
+/// the token again would not show whether the login was ended on purpose.</summary>
 internal sealed class StreamLogin
 {
     private string? _token;
