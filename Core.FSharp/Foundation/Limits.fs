@@ -35,6 +35,9 @@ module internal Limits =
     /// The same limit for unfinished writes. Even an empty append adds one, which holds the response.
     let stalledWritesMax = 16_384UL
 
+    /// An entry of this size takes noticeable time to write and to apply. Ordinary requests are smaller.
+    let largeEntryBytes = 2L <<< 20
+
     /// A larger probe is repeated without its entries. The first one may still be on its way, and a copy per
     /// heartbeat would fill a thin link.
     let repeatedProbeBytesMax = 4L <<< 10

@@ -22,6 +22,9 @@ module internal Stalls =
     /// Maximum grace, as a multiple of `StallTicks`.
     let private graceMax = 10
 
+    /// A healthy member writes at least this many bytes within `StallTicks`.
+    let private bytesPerStall = 16L <<< 20
+
     let private advance (wait: Wait) (reached: uint64<'unit>) (goal: uint64<'unit>) : Wait = {
         Reached = uint64 reached
         Ticks =
@@ -70,13 +73,37 @@ module internal Stalls =
                 Grace = max 0 (max (before.Grace - 1) earned)
         }
 
-    let private hasWaited (ticks: int) (state: NodeState) =
+    /// The size of the large entries in a part of the log. Parts that are too small for one are skipped.
+    let rec private largeBytes (log: LogWindow) (first: LogIndex) (last: LogIndex) : int64 =
+        let bytes = log.BytesBetween(first, last)
+
+        if bytes < Limits.largeEntryBytes then
+            0L
+        elif first = last then
+            bytes
+        else
+            let middle = first + (last - first) / 2UL
+            largeBytes log first middle + largeBytes log (middle + 1UL<index>) last
+
+    /// The ticks of a wait that large entries explain. The host reports no progress within an entry, so a
+    /// healthy member would otherwise look stalled and give up its leadership.
+    let private workTicks (state: NodeState) : int =
+        let log = state.Log
+        let first = max log.FirstIndex (state.Applied + 1UL<index>)
+        let stallTicks = int64 state.Options.StallTicks
+        let ticks = largeBytes log first log.LastIndex * stallTicks / bytesPerStall
+        int (min ticks (int64 graceMax * stallTicks))
+
+    let private isBusyFor (ticks: int) (state: NodeState) =
         state.Options.StallTicks > 0 && ownTicks state.Waits >= ticks
+
+    let private hasWaited (ticks: int) (state: NodeState) =
+        isBusyFor ticks state && isBusyFor (ticks + workTicks state) state
 
     let current (state: NodeState) : Stall =
         if not (hasWaited state.Options.StallTicks state) then
             Stall.None
-        elif state.Waits.Writing.Ticks >= state.Options.StallTicks then
+        elif state.Waits.Writing.Ticks >= state.Options.StallTicks + workTicks state then
             Stall.Log
         else
             Stall.Store
@@ -90,9 +117,10 @@ module internal Stalls =
     let isHung (state: NodeState) =
         hasWaited (graceMax * state.Options.StallTicks) state
 
-    /// True if this member is stalled and has no room for further entries.
+    /// True if this member makes no progress and has no room for further entries. Large entries earn no
+    /// time here, because this rule bounds the memory.
     let isFull (state: NodeState) =
-        current state <> Stall.None
+        isBusyFor state.Options.StallTicks state
         && (state.Durability.Issued - state.Durability.Completed >= Limits.stalledWritesMax
             || state.Log.BytesBetween(state.Applied + 1UL<index>, state.Log.LastIndex)
                >= Limits.stalledBytesMax)

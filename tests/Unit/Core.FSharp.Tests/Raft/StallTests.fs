@@ -110,6 +110,35 @@ type StallTests() =
             StateFields.show (Recorded.state (Recorded.stateBytes node.State))
         )
 
+    [<Theory>]
+    [<InlineData(1, 64, 50)>]
+    [<InlineData(2, 8, 20)>]
+    [<InlineData(3, 64, 110)>]
+    [<InlineData(16, 1, 10)>]
+    member _.``Only large entries give a leader more time to write its log``
+        (entries: int, mebibytes: int, ticks: int)
+        =
+        let node = First.leader [ 1; 2; 3 ] []
+        let large = ReadOnlyMemory(GC.AllocateUninitializedArray<byte>(mebibytes <<< 20))
+        First.propose 1 node |> ignore
+        node.Step(Input.Proposed(Array.create entries large)) |> ignore
+        First.propose 1 node |> ignore
+        First.accept [ 2; 3 ] node
+        Assert.Empty(successors (ticks - 1) ignore node)
+        Assert.Equal(Stall.None, node.State.Stall)
+        Assert.Single(successors 2 ignore node) |> ignore
+        Assert.Equal(Stall.Log, node.State.Stall)
+
+    [<Fact>]
+    member _.``A large entry gives a leader more time to apply it``() =
+        let node = First.leader [ 1; 2; 3 ] []
+        First.propose (16 <<< 20) node |> ignore
+        First.accept [ 2; 3 ] node
+        First.persist node
+        Assert.Empty(successors 59 First.persist node)
+        Assert.Single(successors 2 First.persist node) |> ignore
+        Assert.Equal(Stall.Store, node.State.Stall)
+
     [<Fact>]
     member _.``A leader whose store hangs hands over after three election timeouts``() =
         let node = writing [ 2; 3 ]
