@@ -105,6 +105,17 @@ type FieldWriter(capacity: int) =
         this.Varint(uint64 bytes.Length)
         this.Raw bytes
 
+    /// Receives the content of each `Payload`, and returns true if it takes care of inserting that content at
+    /// the current `Length`. Null to copy all payloads.
+    member val TakesPayload: Func<ReadOnlyMemory<byte>, bool> = null with get, set
+
+    /// Like `Bytes`, for immutable content that may be too large to copy.
+    member this.Payload(bytes: ReadOnlyMemory<byte>) : unit =
+        this.Varint(uint64 bytes.Length)
+
+        if isNull this.TakesPayload || not (this.TakesPayload.Invoke bytes) then
+            this.Raw bytes.Span
+
     member this.Text(text: string) : unit =
         let length = Encoding.UTF8.GetByteCount text
         this.Varint(uint64 length)

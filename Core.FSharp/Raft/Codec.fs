@@ -59,7 +59,7 @@ module internal Entries =
         for entry in entries do
             writer.Varint entry.Term
             writer.Byte(byte entry.Kind)
-            writer.Bytes entry.Data.Span
+            writer.Payload entry.Data
 
     let private readWhole (reader: byref<FieldReader>) (previous: LogIndex) : Entry[] =
         let entries = Array.zeroCreate<Entry>(reader.Count 3)
@@ -90,7 +90,7 @@ module internal Payloads =
         writer.Varint(uint64 payloads.Length)
 
         for payload in payloads do
-            writer.Bytes payload.Span
+            writer.Payload payload
 
     let write (writer: FieldWriter) (form: CommandForm) (kind: EntryKind) payloads =
         writer.Byte(byte kind)

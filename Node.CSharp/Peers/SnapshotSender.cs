@@ -133,7 +133,7 @@ internal sealed class SnapshotSender(
             throw new IOException($"the message of the snapshot has {size} bytes, which exceeds the limit of {options.FrameBytesMax}");
         }
 
-        await stream.WriteAsync(frame.Written, token);
+        await frame.WriteToAsync(stream, token);
         await writeState(state, known, values, stream, token);
         await stream.FlushAsync(token);
     }

@@ -50,8 +50,8 @@ internal sealed class StreamSender(ulong peerId, PeerOptions options, PeerMetric
                 while (FillFrames())
                 {
                     var started = Stopwatch.GetTimestamp();
-                    await stream.WriteAsync(_frames.Written, attempt.Token);
-                    metrics.SentBytes.Inc(_frames.Written.Length);
+                    await _frames.WriteToAsync(stream, attempt.Token);
+                    metrics.SentBytes.Inc(_frames.Length);
                     CountAppends(Stopwatch.GetElapsedTime(started));
                 }
 
@@ -66,6 +66,8 @@ internal sealed class StreamSender(ulong peerId, PeerOptions options, PeerMetric
             _isWriting = false;
             _traffic?.Fail(_appends.Count);
             _appends.Clear();
+            // An interrupted write must not keep a large entry in memory until the peer returns.
+            _frames.Clear();
             // This may be the thread of the Raft loop.
             await Task.Yield();
         }
@@ -75,7 +77,7 @@ internal sealed class StreamSender(ulong peerId, PeerOptions options, PeerMetric
     private bool FillFrames()
     {
         _frames.Clear();
-        while (_frames.Written.Length < options.BatchBytes && Queue.TryTake(out var message))
+        while (_frames.Length < options.BatchBytes && Queue.TryTake(out var message))
         {
             if (message is null)
             {
@@ -96,7 +98,7 @@ internal sealed class StreamSender(ulong peerId, PeerOptions options, PeerMetric
             }
         }
 
-        return _frames.Written.Length > 0;
+        return _frames.Length > 0;
     }
 
     private void CountAppends(TimeSpan took)

@@ -13,6 +13,9 @@ namespace Kv.Node.Engine.Pipeline;
 /// the writer waits for space, and so does everyone waiting for durability.</summary>
 internal sealed class LogWriter : IWork
 {
+    /// <summary>A larger batch would occupy a thread that also reads heartbeats and renewals.</summary>
+    private const int InlineBytesMax = 2 << 20;
+
     private readonly WriteAheadLog _log;
     private readonly Mailbox _mailbox;
     private readonly Action<Message> _send;
@@ -58,13 +61,14 @@ internal sealed class LogWriter : IWork
 
     public void Enqueue(PersistBatch batch)
     {
+        var before = QueuedBytes;
         foreach (var entry in batch.Entries)
         {
             QueuedBytes += WalFormat.RecordBytes(WalFormat.EntryHeaderBytes + entry.Data.Length);
         }
 
         _queue.Enqueue(batch);
-        if (batch.Entries.Length <= WorkSignal.FewEntries)
+        if (batch.Entries.Length <= WorkSignal.FewEntries && QueuedBytes - before <= InlineBytesMax)
         {
             Signal.SetAndRunLast();
         }

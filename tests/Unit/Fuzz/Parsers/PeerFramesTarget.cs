@@ -17,8 +17,8 @@ internal sealed class PeerFramesTarget() : Target("peer-frames")
             frames.AddKeepAlive();
         }
 
-        yield return [3, .. frames.Written.Span];
-        yield return [200, .. frames.Written.Span];
+        yield return [3, .. frames.ToArray()];
+        yield return [200, .. frames.ToArray()];
     }
 
     public override Answer Run(byte[] input)

@@ -1,5 +1,6 @@
 // Tests frames and their send queue without a network.
 using System.Buffers;
+using Kv.Core;
 using Kv.Core.Raft;
 using Kv.Node.Peers;
 using Xunit;
@@ -23,7 +24,7 @@ public sealed class FramingTests
         var reader = new FrameReader(1000);
         var commits = new List<ulong>();
 
-        foreach (var piece in frames.Written.ToArray().Chunk(pieceBytes))
+        foreach (var piece in frames.ToArray().Chunk(pieceBytes))
         {
             // Unread bytes are returned again before the next ones, as in a pipe.
             _left = [.. _left, .. piece];
@@ -52,16 +53,51 @@ public sealed class FramingTests
     }
 
     [Fact]
-    public void A_message_over_the_limit_leaves_no_trace_in_the_buffer()
+    public void Large_payloads_are_not_copied_and_have_the_same_bytes_on_the_stream()
+    {
+        var large = new byte[3 << 20];
+        new Random(1).NextBytes(large);
+        Entry[] entries = [new(5, 3, EntryKind.Normal, large), new(6, 3, EntryKind.Normal, new byte[7])];
+        Message[] messages =
+        [
+            new(1, 2, 3, MessageBody.NewPropose(EntryKind.Normal, [large, new byte[7], large], [8, 9, 10])),
+            Heartbeat(1),
+            new(1, 2, 3, MessageBody.NewAppend(4, 3, entries, 4)),
+        ];
+        var (frames, expected) = (new FrameBuffer(), new FieldWriter(16));
+
+        var before = GC.GetAllocatedBytesForCurrentThread();
+        var sizes = Array.ConvertAll(messages, message => frames.Add(message, int.MaxValue));
+
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, large.Length / 10);
+        foreach (var (message, size) in messages.Zip(sizes))
+        {
+            var start = expected.Length + FrameBuffer.HeaderBytes;
+            expected.Fixed32((uint)size);
+            MessageCodec.Encode(message, expected);
+            Assert.Equal(expected.Length - start, size);
+        }
+
+        Assert.Equal(expected.Length, frames.Length);
+        Assert.True(expected.Written.SequenceEqual(frames.ToArray()));
+        frames.Clear();
+        Assert.Empty(frames.ToArray());
+    }
+
+    [Theory]
+    [InlineData(100_000)]
+    [InlineData(3_000_000)]
+    public void A_message_over_the_limit_leaves_no_trace_in_the_buffer(int bytes)
     {
         var frames = new FrameBuffer();
         frames.Add(Heartbeat(1), 1000);
-        var before = frames.Written.ToArray();
+        var before = frames.ToArray();
 
-        var size = frames.Add(Append(100_000), 1000);
+        var size = frames.Add(Append(bytes), 1000);
 
-        Assert.True(size > 100_000);
-        Assert.Equal(before, frames.Written.ToArray());
+        Assert.True(size > bytes);
+        Assert.Equal(before.Length, frames.Length);
+        Assert.Equal(before, frames.ToArray());
     }
 
     [Fact]

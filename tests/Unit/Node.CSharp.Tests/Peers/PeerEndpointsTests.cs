@@ -348,7 +348,7 @@ public sealed class PeerEndpointsTests
     {
         var frames = new FrameBuffer();
         frames.Add(new Kv.Core.Raft.Message(from, to, 1, Kv.Core.Raft.MessageBody.NewHeartbeat(1, 0)), 1000);
-        return frames.Written.ToArray();
+        return frames.ToArray();
     }
 
     // A stream of member 1 that is opened without a transport.
