@@ -447,6 +447,9 @@ type CommandCodec private () =
         | CommandTag.Etcd -> EtcdRequest.isPut (bytes.Slice IdTagBytes)
         | _ -> false
 
+    /// True if the bytes contain a change of many keys.
+    static member IsChange(bytes: ReadOnlyMemory<byte>) : bool = tagOf bytes = CommandTag.Change
+
     /// False if the bytes contain a command that cannot grant or end a lease.
     static member MayChangeLeases(bytes: ReadOnlyMemory<byte>) : bool =
         match tagOf bytes with

@@ -35,6 +35,7 @@ internal sealed class RaftLoop : IWork, IEffectSink
     private readonly Leadership _leadership;
     private readonly CallerDeadlines _deadlines;
     private readonly StaleProposals _stale;
+    private readonly LostChanges _lost;
     private readonly StepOutput _output = new();
     private readonly List<ReadOnlyMemory<byte>> _batch = [];
     private readonly List<LoopProposal> _leaderOnly = [];
@@ -52,6 +53,7 @@ internal sealed class RaftLoop : IWork, IEffectSink
         (_log, _applier, _guard) = (pipeline.Log, pipeline.Applier, pipeline.Guard);
         _deadlines = new CallerDeadlines(_proposals, network, node.Clock);
         _stale = new StaleProposals(_proposals);
+        _lost = new LostChanges(node, _proposals, _mailbox);
         leadership.SetConfiguration(_applier.State.Configuration);
     }
 
@@ -138,6 +140,10 @@ internal sealed class RaftLoop : IWork, IEffectSink
         else if (_deadlines.TryAdd(ref message))
         {
             _guard.Send(message);
+            if (message.Body is MessageBody.Propose { Kind: EntryKind.Normal } forwarded)
+            {
+                _lost.OnForwarded(forwarded.Payloads);
+            }
         }
         else
         {
@@ -304,6 +310,7 @@ internal sealed class RaftLoop : IWork, IEffectSink
         }
 
         _stale.Decide(_applier.State.AppliedTerm);
+        _lost.Tick();
         if (_held.Count > 0)
         {
             ReproposeHeld();
