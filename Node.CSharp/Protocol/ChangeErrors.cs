@@ -52,5 +52,9 @@ internal static class ChangeErrors
     public static EtcdException TooLarge(string part, long bytes, long limit) => Invalid(
         $"{EtcdErrors.RequestTooLarge.Message}: {part} have {bytes} bytes, but the limit is {limit}");
 
+    public static EtcdException ExceedsMemory(string member, long bytes, long limit) => Invalid(
+        $"{EtcdErrors.RequestTooLarge.Message}: the change counts as {bytes} bytes, but the memory of member "
+        + $"{member} allows only {limit}. Split the change, or give that member more memory");
+
     private static EtcdException Invalid(string message) => new(StatusCode.InvalidArgument, message);
 }

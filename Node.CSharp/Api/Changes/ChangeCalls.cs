@@ -23,6 +23,9 @@ internal sealed class ChangeCalls(
     ReplicatedStore store, NodeContext node, ChangeSupport support, ResponseHeaders headers,
     ResponseLoader loader, RevisionTimes times)
 {
+    /// <summary>A link that breaks at every large message must not carry the change forever.</summary>
+    private const int RepetitionsMax = 4;
+
     /// <summary>Held while a large change is encoded and replicated, which takes several copies of it.
     /// <see cref="LargeRequests"/> limits the waiting ones, and each turn has a timeout.</summary>
     private readonly AsyncMutex _turn = new();
@@ -31,13 +34,13 @@ internal sealed class ChangeCalls(
     {
         if (request.CalculateSize() <= node.Options.MaxRequestBytes)
         {
-            return await ApplyNowAsync(request, caller, token);
+            return await DeliverAsync(request, caller, token);
         }
 
         await _turn.TakeAsync(token);
         try
         {
-            return await ApplyNowAsync(request, caller, token);
+            return await DeliverAsync(request, caller, token);
         }
         finally
         {
@@ -77,6 +80,9 @@ internal sealed class ChangeCalls(
         }
     }
 
+    private static bool IsLost(EtcdException error) =>
+        error.Message == EtcdErrors.TimeoutDueToConnectionLost.Message;
+
     private ChangePage Read(ListRequest list, Caller caller)
     {
         var state = store.State;
@@ -96,11 +102,51 @@ internal sealed class ChangeCalls(
         return state.ListChanges(list);
     }
 
-    private async ValueTask<TxnResponse> ApplyNowAsync(
+    /// <summary>Repeats a change that was lost on its way to the leader, if it has an id.</summary>
+    private async ValueTask<TxnResponse> DeliverAsync(
         Wire.ApplyRequest request, Caller caller, CallToken token)
     {
         // An earlier attempt must be found before this member refuses the change for any other reason.
         await store.ReadAsync(token);
+        try
+        {
+            return await ApplyNowAsync(request, caller, token);
+        }
+        catch (EtcdException error) when (IsLost(error) && !request.Id.IsEmpty)
+        {
+            // A replaced connection may still deliver an attempt, so only a success is a certain outcome.
+            if (await TryRepeatAsync(request, caller, token) is { Succeeded: true } response)
+            {
+                return response;
+            }
+
+            throw;
+        }
+    }
+
+    /// <returns>Null if the change has ended with an error.</returns>
+    private async ValueTask<TxnResponse?> TryRepeatAsync(
+        Wire.ApplyRequest request, Caller caller, CallToken token)
+    {
+        for (var repetition = 1; ; repetition++)
+        {
+            try
+            {
+                return await ApplyNowAsync(request, caller, token);
+            }
+            catch (EtcdException error)
+            {
+                if (!IsLost(error) || repetition == RepetitionsMax)
+                {
+                    return null;
+                }
+            }
+        }
+    }
+
+    private async ValueTask<TxnResponse> ApplyNowAsync(
+        Wire.ApplyRequest request, Caller caller, CallToken token)
+    {
         StoreErrors.ThrowIfAny(store.State.Auth.CheckUser(caller));
         await support.RequireAsync(token);
         var change = ApplyMessages.ToCore(request, node.Options.MaxRequestBytes);
@@ -145,6 +191,12 @@ internal sealed class ChangeCalls(
         }
 
         StoreErrors.ThrowIfAny(state.Check(caller, command));
+        if (CommandCodec.SizeOf(command) is var bytes && bytes > node.Options.MaxRequestBytes)
+        {
+            var items = change.Txn.Success.Length + change.Txn.Compares.Length + change.Counts.Length;
+            store.ChangeMemory.Require(bytes, items, state.MemoryBytes);
+        }
+
         ApplyMessages.RequireFewScans(change, state);
         // A change that needs a lost value must stay out of the log, where it would stop the node.
         if (state.ValuesComparedBy(change.Txn) is { } compared)

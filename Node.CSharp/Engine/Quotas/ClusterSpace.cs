@@ -33,6 +33,7 @@ internal sealed class ClusterSpace(
         quota.IsNeeded = _neededSince is { } at
             && node.Clock.GetElapsedTime(at) >= node.Options.ElectionTimeout;
         quota.Cluster = limit;
+        quota.ChangeMemory = ChangeMemory.Of(state.Members.Select(rooms.Of), voters.Count);
         if (enforcesQuota && quota.IsNearlyFull(state))
         {
             Warn(state);

@@ -63,6 +63,8 @@ internal sealed class ReplicatedStore(
     /// <summary>The member whose disk makes writes that add data fail; null if there is none.</summary>
     public string? FullMember => quota.FullMember;
 
+    public ChangeMemory ChangeMemory => quota.ChangeMemory;
+
     /// <summary>True if this member falls behind to keep the space that it needs to recover.</summary>
     public bool DeclinesEntries => values.Reserve.IsSpent && !quota.IsNeeded;
 
@@ -281,7 +283,8 @@ internal sealed class ReplicatedStore(
     {
         if (MayHaveLeft(token))
         {
-            token = token.Within(node.RequestTimeout - node.Heartbeats.SuspendedSince(token.HeardAt), node.Clock);
+            var timeout = node.RequestTimeout + TransferTimeOf(command);
+            token = token.Within(timeout - node.Heartbeats.SuspendedSince(token.HeardAt), node.Clock);
             await node.PauseAsync(token);
         }
 

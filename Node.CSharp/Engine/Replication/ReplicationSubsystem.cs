@@ -16,6 +16,10 @@ namespace Kv.Node.Engine.Replication;
 /// <summary>Runs Raft over the pipeline, and offers the result as a replicated store.</summary>
 internal sealed class ReplicationSubsystem
 {
+    /// <summary>Applied entries may use this fraction of the memory, and four times as much while a follower
+    /// catches up.</summary>
+    private const int TailShare = 16;
+
     private readonly NodeContext _node;
     private readonly PipelineSubsystem _pipeline;
     private readonly List<IDisposable> _workers = [];
@@ -103,7 +107,8 @@ internal sealed class ReplicationSubsystem
     private RaftOptions NewRaftOptions(StoreState state)
     {
         // The seed only needs to differ between members and runs.
-        return new RaftOptions(_node.MemberId, _node.Options.ElectionTicks, 1, _node.MemberId ^ (ulong)_node.Host.Clock.GetUtcNow().Ticks)
+        var seed = _node.MemberId ^ (ulong)_node.Host.Clock.GetUtcNow().Ticks;
+        var options = new RaftOptions(_node.MemberId, _node.Options.ElectionTicks, 1, seed)
         {
             PreVote = _node.Options.PreVote,
             StallTicks = _node.Options.ElectionTicks,
@@ -112,6 +117,9 @@ internal sealed class ReplicationSubsystem
             LogNamesMembers = _node.Policy.For(state).LogNamesMembers,
             TailEntriesMax = _node.Options.SnapshotCatchUpEntries,
         };
+        var memory = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
+        options.TailBytesMax = (int)Math.Min(options.TailBytesMax, memory / TailShare);
+        return options;
     }
 
     private void OnLeadership(Role role, ulong term, ulong leader)

@@ -16,6 +16,9 @@ internal sealed class StoreQuota
     /// <summary>Overhead of a put in addition to its key and value, as estimated by etcd.</summary>
     public const long PutOverhead = 256;
 
+    /// <summary>The store may use this fraction of the available memory.</summary>
+    public const long MemoryShare = 2;
+
     /// <summary>Reported size of a store without keys. etcd never reports 0 either: some clients divide by the size,
     /// and JSON omits zero values.</summary>
     private const long EmptyStoreBytes = 704;
@@ -44,8 +47,9 @@ internal sealed class StoreQuota
         var isDefault = options.QuotaBackendBytes == 0;
         var bytes = isDefault ? DefaultFor(memory, disk.Size) : Math.Max(0, options.QuotaBackendBytes);
         // Pages can be half empty, and the garbage collector needs room.
-        Own = new(bytes, MemoryBytes: bytes == 0 ? 0 : memory / 2);
+        Own = new(bytes, MemoryBytes: bytes == 0 ? 0 : memory / MemoryShare);
         Cluster = new(Own);
+        ChangeMemory = new(options.Name, MemoryShare * Own.MemoryBytes, Voters: 1);
         if (isSmall && isDefault)
         {
             logger.QuotaOfMemory(Bytes, memory);
@@ -61,6 +65,8 @@ internal sealed class StoreQuota
 
     /// <summary>The limits of the cluster, which this member enforces and reports.</summary>
     public SpaceLimit Cluster { get; set; }
+
+    public ChangeMemory ChangeMemory { get; set; }
 
     public StoreLimits Effective => Cluster.Limits;
 

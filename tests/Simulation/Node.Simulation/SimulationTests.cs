@@ -4,6 +4,7 @@ using Kv.Node.Recording;
 using Kv.Simulation.Checkers;
 using Kv.Simulation.Faults;
 using Kv.Simulation.Runs;
+using Kv.Simulation.Time;
 using Xunit;
 using Xunit.Abstractions;
 
@@ -57,6 +58,23 @@ public sealed class SimulationTests(ITestOutputHelper output)
         string[] kinds = ["Dedicated", "Shared", "Down"];
         Assert.All(kinds, kind => Assert.NotEqual(0, total.CountOf($"small disks {kind}")));
         Assert.Equal(0, total.CountOf("dedicated disks overrun"));
+    }
+
+    [Theory]
+    [InlineData(nameof(ForwardingFault.Loss))]
+    [InlineData(nameof(ForwardingFault.LossWithoutId))]
+    [InlineData(nameof(ForwardingFault.ThinLink))]
+    public void A_forwarded_change_ends_soon_and_is_repeated_only_if_it_was_lost(string fault)
+    {
+        var swarm = new SwarmOptions
+        {
+            Seed = 1,
+            Members = 3,
+            Changers = 1,
+            SafetyTime = 3 * VirtualTime.Second,
+            ForwardingFault = Enum.Parse<ForwardingFault>(fault),
+        };
+        Assert.Equal(1, MustPass([swarm]).CountOf($"forwarding with {fault}"));
     }
 
     public static TheoryData<string> Hardships => [.. Enum.GetNames<Hardship>()[1..]];

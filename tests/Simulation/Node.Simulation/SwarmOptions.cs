@@ -195,6 +195,8 @@ internal sealed record SwarmOptions
 
     public int Changers { get; init; }
 
+    public ForwardingFault ForwardingFault { get; init; }
+
     public int Keys { get; init; } = 5;
 
     public int ValueBytes { get; init; } = 16;
@@ -337,7 +339,15 @@ internal sealed record SwarmOptions
     /// sites.</summary>
     public static SwarmOptions Of(ulong seed) =>
         seed % 10 == 5 ? OfHardship(seed, new Chance(seed).Pick(Enum.GetValues<Hardship>()[1..]))
-        : WrongClock.AddTo(seed % 5 == 3 ? WithSites(OfFaults(seed)) : OfFaults(seed));
+        : WithForwarding(WrongClock.AddTo(seed % 5 == 3 ? WithSites(OfFaults(seed)) : OfFaults(seed)));
+
+    /// <summary>Every tenth seed ends with large changes, which take more time than all others.</summary>
+    private static SwarmOptions WithForwarding(SwarmOptions usual)
+    {
+        var faults = Enum.GetValues<ForwardingFault>()[1..];
+        var fault = faults[usual.Seed / 10 % (ulong)faults.Length];
+        return usual.Seed % 10 == 1 ? usual with { ForwardingFault = fault } : usual;
+    }
 
     /// <summary>Moves one member to another site, and gives members priorities, which may prefer that
     /// site.</summary>

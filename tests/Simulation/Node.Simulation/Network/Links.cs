@@ -21,6 +21,15 @@ internal sealed class Links(SwarmOptions swarm, EventQueue events, Chance chance
     /// <summary>The member whose messages are lost if they exceed a packet; 0 for none.</summary>
     public int LosesLargeFrom { get; set; }
 
+    /// <summary>Forwarded proposals vanish without any report, as at a leader with a slow disk.</summary>
+    public bool DropsProposals { get; set; }
+
+    /// <summary>The speed of forwarded proposals; 0 for that of all other messages.</summary>
+    public long ProposalBytesPerSecond { get; set; }
+
+    /// <summary>The size of all proposals that were forwarded, including the dropped ones.</summary>
+    public long ForwardedBytes { get; set; }
+
     public bool IsCut(int from, int to) => Get(from, to).IsCut;
 
     /// <summary>Cuts or restores one direction.</summary>
@@ -81,7 +90,9 @@ internal sealed class Links(SwarmOptions swarm, EventQueue events, Chance chance
 
         // Each of the two connections preserves the order.
         ref var arrives = ref link.Arrives[message.IsBulk ? 0 : 1];
-        var transfer = swarm.PeerBytesPerSecond == 0 ? 0 : MessageSize.Estimate(message) * VirtualTime.Second / swarm.PeerBytesPerSecond;
+        var isSlowed = message.Body.IsPropose && ProposalBytesPerSecond > 0;
+        var rate = isSlowed ? ProposalBytesPerSecond : swarm.PeerBytesPerSecond;
+        var transfer = rate == 0 ? 0 : MessageSize.Estimate(message) * VirtualTime.Second / rate;
         arrives = Math.Max(arrives, events.Now + delay) + transfer;
         return arrives - events.Now;
     }

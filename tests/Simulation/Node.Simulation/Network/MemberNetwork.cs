@@ -113,6 +113,15 @@ internal sealed class MemberNetwork(World world, SimMember self, SimProcess proc
         }
 
         world.Observers.OnSend(self, message);
+        if (message.Body.IsPropose)
+        {
+            world.Links.ForwardedBytes += MessageSize.Estimate(message);
+            if (world.Links.DropsProposals)
+            {
+                return;
+            }
+        }
+
         // Forwarded proposals must arrive at most once, which a TCP connection ensures. Raft tolerates all other
         // duplicates.
         var copies = !world.Links.IsHealed && !message.Body.IsPropose && world.Chance.Permille(world.Swarm.DuplicatePermille) ? 2 : 1;

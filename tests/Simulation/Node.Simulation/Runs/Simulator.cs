@@ -91,6 +91,11 @@ internal static class Simulator
             world.Observers.Guard(() => BackupCheck.Run(world, bucket));
         }
 
+        if (world.Observers.Broken is null && swarm.ForwardingFault != ForwardingFault.None)
+        {
+            world.Observers.Guard(new ForwardingCheck(world).Run);
+        }
+
         return ResultOf(world);
     }
 
