@@ -175,6 +175,15 @@ type StoreState internal (data: StoreData) =
     member _.CheckPuts(request: ChangeRequest) : StoreError =
         TxnCheck.writes (KeyspaceView space) data.Leases request.Txn.Success
 
+    /// True if the change, applied now, would exceed the default message size of watchers. A change that
+    /// has already been applied has no events.
+    member this.IsTooLargeForWatchers(caller: Caller, request: ChangeRequest) : bool =
+        let mayRead key rangeEnd =
+            data.Auth.CheckRead(caller, key, rangeEnd) = StoreError.None
+
+        this.RevisionOfChange request.Id = 0L
+        && ChangeEvents.exceedResponse (KeyspaceView space) mayRead request.Txn.Success
+
     /// Reads a page of the changes of an interval, with their records.
     member _.ListChanges(request: ListRequest) : ChangePage =
         ChangeList.read space data.Records request

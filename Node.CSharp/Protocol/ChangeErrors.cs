@@ -16,6 +16,12 @@ internal static class ChangeErrors
         "etcdserver: a change may have only puts and deletes without prev_kv in its success branch, "
         + "and only ranges in its failure branch");
 
+    /// <summary>Kv's clients recognize this error by the name of the field.</summary>
+    public static EtcdException TooLargeForWatchers => Invalid(
+        $"{EtcdErrors.RequestTooLarge.Message}: the events of the change, with previous values, exceed "
+        + "4 MiB, which stops watchers with gRPC's default limit: split the change, or set allow_large if "
+        + "all watchers of its keys accept larger messages");
+
     public static EtcdException InvalidId => Invalid("etcdserver: the id of a change must have 16 bytes");
 
     public static EtcdException NegativeNumber =>

@@ -36,6 +36,8 @@ internal static class ClientError
             FailureKind.TooLarge =>
                 new KvLimitException(
                     KvErrorId.RequestTooLarge, ErrorCategory.LimitsExceeded, Sentence(message)),
+            FailureKind.NeedsLarge =>
+                new KvLimitException(KvErrorId.RequestTooLarge, ErrorCategory.LimitsExceeded, message),
             FailureKind.Unsupported => new KvRequestException(ErrorCategory.NotImplemented, Sentence(message))
             {
                 Code = KvStatusCode.Unimplemented,

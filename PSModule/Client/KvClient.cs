@@ -77,7 +77,8 @@ internal sealed class KvClient : IDisposable
     public Task<TxnResponse> TxnAsync(TxnRequest request, KvCall call) =>
         GuardAsync(request, sent => Core.SendAsync(sent, call));
 
-    public ChangeWriter NewWriter(bool maySplit) => new(Core, maySplit) { Guard = GuardAsync };
+    public ChangeWriter NewWriter(bool maySplit, bool allowsLarge = false) =>
+        new(Core, maySplit) { Guard = GuardAsync, AllowsLarge = allowsLarge };
 
     /// <summary>Runs a read-only transaction.</summary>
     public Task<TxnResponse> ReadTxnAsync(RequestOp[] reads, KvCall call) =>

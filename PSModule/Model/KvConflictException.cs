@@ -50,6 +50,10 @@ public sealed class KvConflictException : KvException
             case FailureKind.TooLarge:
                 failure.Advice = $"{outcome} {splitting}";
                 return failure;
+            case FailureKind.NeedsLarge:
+                const string Large = "If all watchers of these keys accept larger messages, add -Large.";
+                failure.Advice = $"{outcome} {splitting} {Large}";
+                return failure;
             default:
                 failure.Advice = progress is null ? failure.Advice : $"{failure.Advice} {progress}".Trim();
                 return failure;

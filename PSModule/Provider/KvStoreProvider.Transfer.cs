@@ -137,11 +137,12 @@ public sealed partial class KvStoreProvider
     /// change: after an interruption, the same command would move the rest into the new folder.</summary>
     private List<Difference> Write(ItemPath item, TransferIntent intent, bool writes)
     {
+        var allowsLarge = DynamicParameters is TransferParameters { Large.IsPresent: true };
         try
         {
             return Send(item, async (client, call) =>
             {
-                var writer = client.NewWriter(maySplit: false);
+                var writer = client.NewWriter(maySplit: false, allowsLarge);
                 if (writes)
                 {
                     return await writer.WriteAsync(intent, call).ConfigureAwait(false);

@@ -170,7 +170,7 @@ install_clients() {
   command -v javac >/dev/null || more+=(default-jdk-headless)
   [ -n "${CHROMIUM:-}" ] || command -v chromium google-chrome >/dev/null || more+=(chromium-headless-shell)
   packages curl fish fontconfig-config gdb libgrpc-java libguava-java libnetty-java libperfmark-java nghttp2-client \
-    nginx-light openssl procps python3 python3-etcd python3-grpcio zsh "${more[@]}"
+    nginx-light openssl procps python3 python3-etcd python3-etcd3 python3-grpcio zsh "${more[@]}"
   # Installing the package would start it on this machine.
   [ -e $keyring ] || packages debian-archive-keyring
   [ -x artifacts/haproxy/usr/sbin/haproxy ] || unpack artifacts/haproxy bookworm haproxy liblua5.3-0 libopentracing-c-wrapper0 libopentracing1

@@ -16,4 +16,8 @@ public sealed record KvChangeOptions
     /// <summary>Whether a change that is too large for one revision is written in several. Other clients can
     /// then see a part of it, and a failure can interrupt it.</summary>
     public bool IsNonAtomic { get; init; }
+
+    /// <summary>Whether one revision may send watchers more than 4 MiB, including previous values. That stops
+    /// the watches of etcd clients with gRPC's default limit.</summary>
+    public bool AllowLarge { get; init; }
 }

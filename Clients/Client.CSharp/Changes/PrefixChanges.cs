@@ -7,7 +7,11 @@ namespace Kv.Client;
 /// changes.</summary>
 internal sealed class PrefixChanges(ClusterClient client, KvChangeOptions? options, CancellationToken stop)
 {
-    private readonly ChangeWriter _writer = new(client, maySplit: options is { IsNonAtomic: true });
+    private readonly ChangeWriter _writer = new(client, maySplit: options is { IsNonAtomic: true })
+    {
+        AllowsLarge = options is { AllowLarge: true },
+    };
+
     private readonly Call _call = new(stop) { Comment = options?.Comment, Command = new() };
 
     public static async IAsyncEnumerable<KvChangeSet> ListAsync(

@@ -10,6 +10,7 @@ public sealed class KvTransaction
     private readonly List<RequestOp> _then = [];
     private readonly List<RequestOp> _else = [];
     private bool _isElse;
+    private bool _allowsLarge;
     private string? _comment;
 
     internal KvTransaction(ClusterClient client) => _commit = (built, stop) => built.RunAsync(client, stop);
@@ -59,6 +60,14 @@ public sealed class KvTransaction
         return this;
     }
 
+    /// <summary>Allows the transaction to send watchers more than 4 MiB, including previous values. That
+    /// stops the watches of etcd clients with gRPC's default limit.</summary>
+    public KvTransaction AllowLarge()
+    {
+        _allowsLarge = true;
+        return this;
+    }
+
     /// <summary>Runs the transaction. A condition that does not hold is no exception: check
     /// <see cref="KvTransactionResult.Succeeded"/>.</summary>
     /// <exception cref="KvOutcomeUnknownException">The transaction may have been applied.</exception>
@@ -88,7 +97,7 @@ public sealed class KvTransaction
 
         var call = new Call(stop) { Comment = _comment };
         var sending = IsLargeChange(request)
-            ? new ChangeCall(client).SendAsync(new() { Txn = request }, call)
+            ? SendChangeAsync(client, request, call)
             : client.SendAsync(request, call);
         var response = await sending.ConfigureAwait(false);
         var reads = response.Responses.Take(response.Succeeded ? counts.Then : counts.Else)
@@ -96,6 +105,12 @@ public sealed class KvTransaction
         return new(
             response.Succeeded, response.Header.Revision,
             [.. reads.OfType<RangeResponse>().Select(KvEntry.First)]);
+    }
+
+    private Task<TxnResponse> SendChangeAsync(ClusterClient client, TxnRequest request, Call call)
+    {
+        var change = new ApplyRequest { Txn = request, AllowLarge = _allowsLarge };
+        return WatcherLimit.ExplainAsync(client, new ChangeCall(client).SendAsync(change, call));
     }
 
     private KvTransaction Add(RequestOp operation)

@@ -113,6 +113,11 @@ internal sealed class Connection : IDisposable
                 new KvConflictException(KeyText.Printable(message)),
             FailureKind.NeedsForce => new KvConflictException(
                 $"{KeyText.Printable(message)} To undo it anyway, set KvChangeOptions.Force."),
+            FailureKind.NeedsLarge => new(
+                $"{message} To allow several revisions, set KvChangeOptions.IsNonAtomic, or split the "
+                + "transaction. If all watchers of these keys accept larger messages, use AllowLarge of "
+                + "KvChangeOptions or KvTransaction.",
+                code),
             FailureKind.LimitConflict or FailureKind.KeyNotFound or FailureKind.TaskRefused
                 or FailureKind.Invalid =>
                 new(KeyText.Printable(message), code),

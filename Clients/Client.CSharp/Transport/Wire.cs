@@ -56,6 +56,7 @@ internal static class Wire
         Id = change.Id.ToWire(),
         AfterRevision = change.AfterRevision,
         CheckOnly = change.CheckOnly,
+        AllowLarge = change.AllowLarge,
     };
 
     public static Proto.Changes.ListRequest ToWire(this ChangeListRequest list) => new()

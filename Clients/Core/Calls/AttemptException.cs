@@ -84,6 +84,8 @@ internal sealed class AttemptException(
 
     public bool IsRequestTooLarge => Has("too many operations", "request is too large", "larger than max");
 
+    public bool IsTooLargeForWatchers => IsRequestTooLarge && Has("set allow_large if");
+
     /// <summary>The request ran, but its response is too large for the server or the client.</summary>
     public bool IsResponseTooLarge => Has("not enough memory for the response", "Received message exceeds");
 

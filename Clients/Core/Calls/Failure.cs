@@ -48,6 +48,10 @@ internal enum FailureKind
     /// <summary>A change does not fit one revision.</summary>
     TooLarge,
 
+    /// <summary>A change exceeds the <see cref="WatcherLimit"/>, and the caller has not allowed
+    /// that.</summary>
+    NeedsLarge,
+
     /// <summary>The member is etcd or an older release.</summary>
     Unsupported,
 

@@ -125,7 +125,10 @@ internal sealed partial class ChangePlanner
         }
 
         var removed = named.Concat(rows.Where(row => IsSelected(remove, row)));
-        var change = new KeyChange([.. removed.Select(row => new Difference(row, null))]);
+        var change = new KeyChange([.. removed.Select(row => new Difference(row, null))])
+        {
+            AllowsLarge = true,
+        };
         return remove.IsReviewed
             ? change with { Compared = new([range], [], rows, pager.Revision, IsCompared) }
             : change with { IsUnconditional = true };

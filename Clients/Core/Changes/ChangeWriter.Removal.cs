@@ -23,7 +23,8 @@ internal sealed partial class ChangeWriter
         }
     }
 
-    /// <summary>Removes keys, in one revision if the cluster takes that many operations.</summary>
+    /// <summary>Removes keys, in one revision if the cluster takes that many operations. As in etcd, the
+    /// <see cref="WatcherLimit"/> does not apply.</summary>
     public async Task<DeleteRangeResponse> RemoveAsync(KeyRemoval removal, Call call)
     {
         var intent = removal.Intent;
@@ -91,6 +92,6 @@ internal sealed partial class ChangeWriter
 
         Task<TxnResponse> SendGuardedAsync(TxnRequest guarded) => isOrdinary
             ? client.SendAsync(guarded, call)
-            : _changes.SendAsync(new() { Txn = guarded, Counts = removal.Counts }, call);
+            : _changes.SendAsync(new() { Txn = guarded, Counts = removal.Counts, AllowLarge = true }, call);
     }
 }

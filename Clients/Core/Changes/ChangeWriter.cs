@@ -16,10 +16,17 @@ internal sealed partial class ChangeWriter(ClusterClient client, bool maySplit)
 
     private const int NamedMax = 10;
 
+    /// <summary>After this many accepted parts, the next is twice as large. Otherwise a few large values
+    /// would split all later keys into tiny revisions.</summary>
+    private const int PartsUntilGrowth = 4;
+
     private readonly ChangeCall _changes = new(client);
     private ResponseHeader? _header;
 
     public WriteGuard Guard { get; init; } = static (request, send) => send(request);
+
+    /// <summary>Whether a revision may exceed the <see cref="WatcherLimit"/>.</summary>
+    public bool AllowsLarge { get; init; }
 
     /// <summary>The number of keys that have been written or deleted.</summary>
     public long Written { get; private set; }
@@ -68,20 +75,22 @@ internal sealed partial class ChangeWriter(ClusterClient client, bool maySplit)
     public async Task<List<KeyChange>> CheckAsync(KeyChange change, Call call)
     {
         List<KeyChange> parts = [];
-        var size = change.Differences.Count;
+        var (size, accepted) = (change.Differences.Count, 0);
         for (var done = 0; done < change.Differences.Count;)
         {
             var part = change.Part(done, size);
             var count = part.Differences.Count;
-            try
+            if (!await FitsAsync(part, isDivisible: maySplit && count > 1, call).ConfigureAwait(false))
             {
-                await SendAsync(part, checksOnly: true, call).ConfigureAwait(false);
-                parts.Add(part);
-                done += count;
+                (size, accepted) = (count / 2, 0);
+                continue;
             }
-            catch (Exception problem) when (maySplit && count > 1 && problem.Is(FailureKind.TooLarge))
+
+            parts.Add(part);
+            done += count;
+            if (++accepted % PartsUntilGrowth == 0)
             {
-                size = count / 2;
+                size *= 2;
             }
         }
 
@@ -129,6 +138,28 @@ internal sealed partial class ChangeWriter(ClusterClient client, bool maySplit)
     public Task<KeyChange> PlanAsync(Intent intent, Call call) =>
         ClusterClient.RereadAsync(() => new ChangePlanner(client, call).PlanAsync(intent));
 
+    private bool MayBeLarge(KeyChange change) => AllowsLarge || change.AllowsLarge;
+
+    /// <summary>Returns false if a divisible part is too large, and fails at any other refusal.</summary>
+    private async Task<bool> FitsAsync(KeyChange part, bool isDivisible, Call call)
+    {
+        if (isDivisible && !MayBeLarge(part) && WatcherLimit.IsSurelyExceededBy(part))
+        {
+            return false;
+        }
+
+        try
+        {
+            await SendAsync(part, checksOnly: true, call).ConfigureAwait(false);
+            return true;
+        }
+        catch (Exception problem)
+            when (isDivisible && (problem.Is(FailureKind.TooLarge) || problem.Is(FailureKind.NeedsLarge)))
+        {
+            return false;
+        }
+    }
+
     private async Task<TxnResponse> WritePartAsync(KeyChange part, Call call)
     {
         for (var refreshes = 0; ; refreshes++)
@@ -163,8 +194,15 @@ internal sealed partial class ChangeWriter(ClusterClient client, bool maySplit)
         var (transaction, counts) = change.ToRequest(isForKv: before is not null);
         return await Guard(transaction, async guarded =>
         {
-            var request = new ApplyRequest { Txn = guarded, Counts = counts, CheckOnly = checksOnly };
-            var response = await _changes.SendAsync(request, before, call).ConfigureAwait(false);
+            var request = new ApplyRequest
+            {
+                Txn = guarded,
+                Counts = counts,
+                CheckOnly = checksOnly,
+                AllowLarge = MayBeLarge(change),
+            };
+            var response = await WatcherLimit.ExplainAsync(client, _changes.SendAsync(request, before, call))
+                .ConfigureAwait(false);
             // A check evaluates no conditions, so the guard must not take its response for a lost lock.
             response.Succeeded |= checksOnly;
             return response;

@@ -20,6 +20,9 @@ internal sealed record KeyChange(IReadOnlyList<Difference> Differences)
     /// <summary>Whether the keys are written in any state.</summary>
     public bool IsUnconditional { get; init; }
 
+    /// <summary>Whether the change may exceed the <see cref="WatcherLimit"/>.</summary>
+    public bool AllowsLarge { get; init; }
+
     /// <summary>The revision that the change reverts; 0 if it is not an undo.</summary>
     public long Undoes { get; init; }
 

@@ -23,6 +23,9 @@ internal sealed class SavedPlan
 
     public bool IncludesLeased { get; set; }
 
+    /// <summary>Whether the change may exceed the <see cref="WatcherLimit"/>.</summary>
+    public bool AllowsLarge { get; set; }
+
     /// <summary>The comment of the change, unless the command that applies the plan has one.</summary>
     public string? Comment { get; set; }
 
@@ -46,6 +49,7 @@ internal sealed class SavedPlan
             Revision = compared.Revision,
             Prefix = sync.Folder!,
             IncludesLeased = sync.IncludesLeased,
+            AllowsLarge = change.AllowsLarge,
             Stored = [.. compared.Included.Select(WithoutValue)],
             ValuesHash = HashOf(compared.Included.Select(row => row.Value)),
             Puts = [.. change.Differences.Select(one => one.After).OfType<KeyValue>()],
@@ -58,7 +62,7 @@ internal sealed class SavedPlan
     public string Digest()
     {
         var summary = FormattableString.Invariant(
-            $"{ClusterId} {IncludesLeased} {Stored.Length} {Puts.Length} {Deletes.Length}");
+            $"{ClusterId} {IncludesLeased} {AllowsLarge} {Stored.Length} {Puts.Length} {Deletes.Length}");
         byte[][] head = [KvText.Encode(summary), Prefix, ValuesHash];
         var parts = head
             .Concat(Stored.SelectMany(row => new[] { row.Key, Number(row.ModRevision) }))
@@ -109,7 +113,11 @@ internal sealed class SavedPlan
 
         var added = planned.Where(one => one.Before is null).Select(one => one.Key);
         await RequireNeverWrittenAsync(client, [.. added], call).ConfigureAwait(false);
-        return new([.. planned.OrderBy(one => one.Key, KeyBytes.Order)]) { Compared = compared };
+        return new([.. planned.OrderBy(one => one.Key, KeyBytes.Order)])
+        {
+            Compared = compared,
+            AllowsLarge = AllowsLarge,
+        };
 
         KeyValue? Find(byte[] key) => compared.RowsIn(new() { Key = key }).FirstOrDefault();
 

@@ -20,6 +20,9 @@ internal sealed record ApplyRequest : IRequest<TxnResponse>, IWrite
 
     public bool CheckOnly { get; init; }
 
+    /// <summary>Allows the change to exceed the <see cref="WatcherLimit"/>.</summary>
+    public bool AllowLarge { get; init; }
+
     public int? CountWrittenBytes() => CheckOnly ? null : Txn.CountWrittenBytes();
 }
 

@@ -158,6 +158,11 @@ internal sealed class ChangeCalls(
         var command = Command.NewChange(change);
         var cost = request.Txn is null ? 0 : TxnMessages.CostOf(request.Txn);
         await CheckAsync(command, change, caller, token);
+        if (!request.AllowLarge && store.State.IsTooLargeForWatchers(caller, change))
+        {
+            throw ChangeErrors.TooLargeForWatchers;
+        }
+
         // A large change that does not fit must not raise the alarm, which stops the writes that do fit.
         if (request.CheckOnly || cost > node.Options.MaxRequestBytes)
         {

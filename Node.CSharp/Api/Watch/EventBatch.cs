@@ -1,4 +1,3 @@
-using Google.Protobuf;
 using Kv.Core.Apply;
 using Kv.Core.Mvcc;
 using Kv.Node.Api.Kv;
@@ -20,16 +19,6 @@ internal interface IEventSource
 internal readonly record struct EventBatch(RowBuffer Rows, int Start, int Count, bool HasPrevious) : IEventSource
 {
     private Row this[int index] => Rows[Start + index];
-
-    /// <summary>The size of a change in an encoded response.</summary>
-    public static int EncodedSize(Row row, Row? previous)
-    {
-        static int Field(int length) => 1 + CodedOutputStream.ComputeLengthSize(length) + length;
-        var change = row.IsTombstone
-            ? 2 + Field(StoredRow.ValueLength(row) + 1 + CodedOutputStream.ComputeInt64Size(row.ModRevision))
-            : Field(StoredRow.ValueLength(row));
-        return Field(change + (previous is null ? 0 : Field(StoredRow.ValueLength(previous))));
-    }
 
     /// <returns>Null if it is not wanted, if there was none, or if it has been compacted.</returns>
     public static Row? PreviousOf(Row row, StoreState state, bool isWanted) =>

@@ -1,4 +1,5 @@
 using Kv.Core.Apply;
+using Kv.Core.Changes;
 using Kv.Core.Mvcc;
 using Kv.Node.Api.Responses;
 using Kv.Node.Protocol;
@@ -37,7 +38,7 @@ internal readonly record struct RevisionPart(Watcher Watcher, long Revision, lon
         var isFirst = true;
         foreach (var row in RowsIn(state))
         {
-            if ((bytes -= EventBatch.EncodedSize(row, EventBatch.PreviousOf(row, state, HasPrevious))) <= 0 && !isFirst)
+            if ((bytes -= EventSize.Of(row, EventBatch.PreviousOf(row, state, HasPrevious))) <= 0 && !isFirst)
             {
                 return this with { Last = row.SubRevision - 1 };
             }

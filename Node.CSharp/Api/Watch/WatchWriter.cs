@@ -1,4 +1,5 @@
 using Grpc.Core;
+using Kv.Core.Changes;
 using Kv.Node.Api.Responses;
 using Kv.Node.Platform;
 using Kv.Node.Protos;
@@ -80,6 +81,18 @@ internal sealed class WatchWriter(
     /// <summary>The flag of a fragment takes two bytes.</summary>
     private static long FragmentOverhead(WatchResponse empty) => empty.CalculateSize() + 2L;
 
+    /// <summary>Returns the first row of the last revision, or the end if there is only one.</summary>
+    private static int EndWithoutLastRevision(RowBuffer rows, int start, int end)
+    {
+        var first = end - 1;
+        while (first > start && rows[first - 1].ModRevision == rows[first].ModRevision)
+        {
+            first--;
+        }
+
+        return first > start ? first : end;
+    }
+
     /// <summary>Sends complete revisions until the response is large enough, or one fragment of them. Each call takes the previous
     /// values from the latest state, so that a client that does not read keeps no state and no files.</summary>
     /// <param name="index">The first row that has not been sent.</param>
@@ -93,7 +106,7 @@ internal sealed class WatchWriter(
         for (; index < rows.Count && (bytes < settings.ResponseBytes || rows[index].ModRevision == rows[index - 1].ModRevision); index++)
         {
             var (row, previous) = (rows[index], EventBatch.PreviousOf(rows[index], state, batch.HasPrevious));
-            if (maySplit && (encoded += EventBatch.EncodedSize(row, previous)) >= settings.FragmentBytes && index > batch.Start)
+            if (maySplit && (encoded += EventSize.Of(row, previous)) >= settings.FragmentBytes && index > batch.Start)
             {
                 response.Fragment = true;
                 break;
@@ -102,6 +115,12 @@ internal sealed class WatchWriter(
             size.Add(row);
             size.Add(previous);
             bytes += RowBuffer.SizeOf(row) + (previous is null ? 0 : RowBuffer.SizeOf(previous));
+        }
+
+        // A revision that fits a client's limit must not exceed it because of the revisions before it.
+        if (!maySplit && bytes + ((index - batch.Start) * EventSize.OverheadMax) > EventSize.ResponseBytesMax)
+        {
+            index = EndWithoutLastRevision(rows, batch.Start, index);
         }
 
         (batch, bytes) = (batch with { Count = index - batch.Start }, response.Fragment ? bytes : 0);

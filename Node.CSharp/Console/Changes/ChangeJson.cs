@@ -56,7 +56,8 @@ internal sealed record ImportedKey(byte[]? Key, byte[]? Value);
 /// <param name="Id">Random bytes, which make the request safe to repeat.</param>
 /// <param name="Revision">The revision of the preview.</param>
 /// <param name="Count">The number of keys that the preview would write or delete.</param>
-internal sealed record Approval(byte[]? Id, long Revision, long Count);
+/// <param name="AllowLarge">Whether the user has confirmed <see cref="ChangePreview.IsLarge"/>.</param>
+internal sealed record Approval(byte[]? Id, long Revision, long Count, bool AllowLarge = false);
 
 /// <summary>What a change would do at a revision.</summary>
 internal sealed record ChangePreview(long Revision, IReadOnlyList<PlannedKey> Keys)
@@ -72,6 +73,9 @@ internal sealed record ChangePreview(long Revision, IReadOnlyList<PlannedKey> Ke
 
     /// <summary>The number of keys of locks, elections and tasks that are left out.</summary>
     public int OwnKeys { get; init; }
+
+    /// <summary>Whether the change is too large for some watchers, and needs a confirmation.</summary>
+    public bool IsLarge { get; init; }
 
     /// <summary>The first keys that exist and get another value.</summary>
     public IReadOnlyList<byte[]> Overwritten { get; init; } = [];

@@ -39,7 +39,7 @@ internal sealed class ChangeRun : IDisposable
         }
 
         var change = await PlanAsync(revision);
-        await _writer.CheckAsync(change, _call);
+        var isLarge = await CheckAsync(change);
         var all = change.Differences;
         var isSmall = all.Sum(one => (long)one.Key.Length + (one.After?.Value.Length ?? 0)) <= ShownBytesMax;
         var listed = all.OrderBy(one => one.After is null).ThenBy(one => one.Key, KeyBytes.Order);
@@ -49,6 +49,7 @@ internal sealed class ChangeRun : IDisposable
             Added = all.Count(one => one.Before is null),
             Changed = changed.Count,
             Deleted = all.Count(one => one.After is null),
+            IsLarge = isLarge,
             Skipped = change.ExpiringLeftOut,
             OwnKeys = change.OwnKeysLeftOut,
             Overwritten = [.. changed.Take(OverwrittenMax).Select(one => one.Key)],
@@ -77,6 +78,11 @@ internal sealed class ChangeRun : IDisposable
         {
             return new(conflict.Message, _link.RecognizesRepeats);
         }
+        catch (ChangeException large) when (large.Is(FailureKind.NeedsLarge))
+        {
+            var advice = "Change fewer keys at once, or confirm the warning of a new preview.";
+            return new($"{large.Message} {advice}", _link.RecognizesRepeats);
+        }
         catch (ChangeException compacted) when (compacted.Is(FailureKind.Compacted))
         {
             return new("The history has been compacted since the preview.", IsCertain: false);
@@ -92,6 +98,21 @@ internal sealed class ChangeRun : IDisposable
         (one.After?.Lease ?? 0).ToString(CultureInfo.InvariantCulture),
         hasValue ? one.After?.Value : null);
 
+    /// <summary>Returns whether the cluster takes the change only as a large one.</summary>
+    private async Task<bool> CheckAsync(KeyChange change)
+    {
+        try
+        {
+            await _writer.CheckAsync(change, _call);
+            return false;
+        }
+        catch (ChangeException large) when (large.Is(FailureKind.NeedsLarge))
+        {
+            await _writer.CheckAsync(change with { AllowsLarge = true }, _call);
+            return true;
+        }
+    }
+
     private async Task<ChangeOutcome> WriteAsync(Approval approval)
     {
         var change = await PlanAsync(approval.Revision);
@@ -101,7 +122,7 @@ internal sealed class ChangeRun : IDisposable
             return new("A lease of these keys has ended in the meantime.", IsCertain: false);
         }
 
-        await _writer.WriteAsync(change, _call);
+        await _writer.WriteAsync(approval.AllowLarge ? change with { AllowsLarge = true } : change, _call);
         return new(Conflict: null, IsCertain: true);
     }
 
@@ -124,7 +145,8 @@ internal sealed class ChangeRun : IDisposable
         var after = _order.Value is { } value
             ? new KeyValue { Key = key, Value = value, Lease = _order.Lease }
             : null;
-        return new([new(before, after)]);
+        // The editor writes what an ordinary put could write.
+        return new([new(before, after)]) { AllowsLarge = true };
     }
 
     private Intent ReadIntent() => _order.Action switch

@@ -18,7 +18,7 @@ const pauseMs = 1_000;
 
 /**
  * Returns what an order would do now: { revision, added, changed, deleted, skipped, ownKeys, overwritten,
- * keys }. ChangeOrder on the node describes the fields of an order.
+ * isLarge, keys }. ChangeOrder on the node describes the fields of an order.
  */
 export function preview(order, signal) {
   return call('/console/api/preview', order, signal, { patience: patienceFor(order) });
@@ -31,7 +31,8 @@ export function countOf({ added, changed, deleted }) {
 /** Returns the approval of a preview. The cluster applies an approval only once, however often it is sent. */
 export function approve(previewed) {
   const id = btoa(fromArray(crypto.getRandomValues(new Uint8Array(16))));
-  return { id, revision: previewed.revision, count: countOf(previewed), isInDoubt: false };
+  const { revision, isLarge } = previewed;
+  return { id, revision, count: countOf(previewed), allowLarge: isLarge, isInDoubt: false };
 }
 
 /**

@@ -24,8 +24,8 @@ export async function proposePlan(title, change, signal) {
       results: [list, below],
       hasComment: true,
       what: describe,
-      warning: () => warns ? showOverwritten(plan.preview) : null,
-      lines: () => lines(plan.preview),
+      warning: () => showWarnings(plan.preview, warns),
+      lines: () => withLarge(lines(plan.preview), plan.preview),
       act: (closed, comment) => write(plan, comment),
     }, signal);
   } finally {
@@ -115,6 +115,19 @@ export function showLeftOut({ skipped = 0, ownKeys }) {
   const verb = skipped === 1 ? 'is' : 'are';
   return (skipped > 0 ? ` ${showCount(skipped, 'expiring key')} ${verb} skipped.` : '')
     + (ownKeys > 0 ? ' The keys of locks, elections and tasks are left out.' : '');
+}
+
+/** Returns null if there are none. Otherwise the user has to confirm the change "anyway". */
+function showWarnings(previewed, warnsOfOverwriting) {
+  const large = 'This change sends watchers more than 4 MiB at once, which stops the watches of many etcd '
+    + 'clients. Continue only if all watchers of these keys accept larger messages. Otherwise change fewer '
+    + 'keys at once, or use PowerShell with -NonAtomic.';
+  const warnings = [previewed.isLarge && large, warnsOfOverwriting && showOverwritten(previewed)];
+  return warnings.filter(Boolean).join(' ') || null;
+}
+
+function withLarge(commands, { isLarge }) {
+  return commands && isLarge ? { powershell: `${commands.powershell} -Large` } : commands;
 }
 
 function showOverwritten({ changed, overwritten }) {

@@ -30,12 +30,19 @@ public abstract class ChangeCommandBase : KvConnectedCommandBase, ICommented
     [UnsetTransformation(false)]
     public SwitchParameter NonAtomic { get; set; }
 
+    /// <summary>Allows one revision to send watchers more than 4 MiB, including previous values. That stops
+    /// the watches of etcd clients with gRPC's default limit.</summary>
+    [Parameter]
+    [UnsetTransformation(false)]
+    public SwitchParameter Large { get; set; }
+
     private protected override bool IsWrite => true;
 
     /// <summary>The way out of a conflict, if repeating the command would fail again.</summary>
     private protected virtual string? ConflictAdvice => null;
 
-    private protected ChangeWriter NewWriter() => Used.Client.NewWriter(maySplit: NonAtomic);
+    private protected ChangeWriter NewWriter() =>
+        Used.Client.NewWriter(maySplit: NonAtomic, allowsLarge: Large);
 
     /// <summary>Runs a step of a change, and adds the outcome of the change to its errors.</summary>
     private protected T Run<T>(ChangeWriter writer, Func<KvCall, Task<T>> step)

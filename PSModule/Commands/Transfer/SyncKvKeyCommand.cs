@@ -210,7 +210,7 @@ public sealed class SyncKvKeyCommand : KeyFileCommandBase
             IncludesLeased = Delete && IncludeLeased,
             Shape = layers,
         };
-        var change = PlanChange(intent);
+        var change = PlanChange(intent) with { AllowsLarge = Large };
         var plan = OutPlan is null ? null : SavedPlan.Of(Used.Client.Cluster.Id, intent, change);
         var digest = plan?.Digest();
         var review = new Review(change, target, wanted.Count, PassThru)

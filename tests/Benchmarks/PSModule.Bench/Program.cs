@@ -121,7 +121,7 @@ void InFiles()
         File.WriteAllLines(file, format == "csv"
             ? Enumerable.Range(0, Filed).Select(static i => $"file/{i % 500}/key{i},value {i}").Prepend("key,value")
             : Enumerable.Range(0, Filed).SelectMany(static i => i % 400 == 0 ? [$"  {i / 400}:", $"    key{i}: value {i}"] : new[] { $"    key{i}: value {i}" }).Prepend("file:"));
-        Measure($"{Filed} keys in from {format}", "Import-KvKey $a", file);
+        Measure($"{Filed} keys in from {format}", "Import-KvKey $a -Large", file);
         Measure($"{Filed} keys out to {format}", "Export-KvKey $a -Prefix file/ -Force", file);
         Run(warm, "Remove-KvKey file/ -Prefix -Force");
     }

@@ -198,7 +198,9 @@ public sealed class FolderTests(Store store) : IClassFixture<Store>
                 await store.DeleteAsync("many/extra");
                 var before = await store.RevisionAsync();
                 await page.DialogButton("Check again").ClickAsync();
-                await page.DialogButton("Rename").ClickAsync();
+                await Expect(page.GetByText("This change sends watchers more than 4 MiB")).ToBeVisibleAsync();
+                await Expect(page.GetByText("Rename-KvKey")).ToContainTextAsync("-Prefix -Large");
+                await page.DialogButton("Rename anyway").ClickAsync();
                 await Expect(page.GetByText("Renamed.")).ToBeVisibleAsync();
                 Assert.Equal(before + 1, await store.RevisionAsync());
                 Assert.Equal((100_000, 1), await CountAsync("most/"));

@@ -107,6 +107,70 @@ Describe 'A command with many keys' {
     }
 }
 
+Describe 'A change of more than 4 MiB' -Tag Extended {
+    BeforeAll { $null = New-PSDrive large KvStore '' -Scope Global }
+    AfterAll { Remove-PSDrive large }
+
+    BeforeEach {
+        Remove-KvKey * -Force
+        $file = New-Settings (1..5 | ForEach-Object { "k$_=$('x' * 900KB)" })
+        $null = Import-KvKey $file -Prefix app/ -Large
+        $start = Get-Revision
+    }
+
+    It 'names both ways out, and is one revision with -Large: <_>' -ForEach @(
+        { Sync-KvKey $file new/ @args }
+        { Rename-KvKey app/ new/ -Prefix @args }
+        { Get-KvChange app/ | Select-Object -First 1 | Undo-KvChange @args }
+        { Copy-Item large:/app large:/new -Recurse @args }
+        { Move-Item large:/app large:/new @args }
+        { Rename-Item large:/app new @args }
+    ) {
+        $command = $_
+        { & $command } |
+            Should -Throw '*4 MiB*Nothing was written*-NonAtomic*-Large*' -ErrorId 'KvRequestTooLarge*'
+        Get-Revision | Should -Be $start
+        & $command -Large
+        Get-Revision | Should -Be ($start + 1)
+    }
+
+    It 'is split by the size of the previous values, which an import does not read' {
+        $small = New-Settings (1..5 | ForEach-Object { "k$_=1" })
+        { Import-KvKey $small -Prefix app/ -WhatIf } | Should -Throw -ErrorId 'KvRequestTooLarge*'
+        $null = Import-KvKey $small -Prefix app/ -NonAtomic
+        Get-KvKey app/ -Prefix | Group-Object ModRevision | ForEach-Object Count | Should -Be 2, 2, 1
+    }
+
+    It 'keeps its permission in a plan' {
+        { Sync-KvKey $file new/ -OutPlan $TestDrive/large.plan } | Should -Throw -ErrorId 'KvRequestTooLarge*'
+        $split = Sync-KvKey $file new/ -OutPlan $TestDrive/split.plan -NonAtomic
+        $large = Sync-KvKey $file new/ -OutPlan $TestDrive/large.plan -Large
+        $large[0].Digest | Should -Not -Be $split[0].Digest
+        { Sync-KvKey -Plan $TestDrive/split.plan } | Should -Throw -ErrorId 'KvRequestTooLarge*'
+        Sync-KvKey -Plan $TestDrive/large.plan
+        Get-Revision | Should -Be ($start + 1)
+    }
+
+    It 'needs no permission if it removes a folder, also with many keys that it names' {
+        $null = Import-KvKey (New-Settings (1..200 | ForEach-Object { "k0$_=1" })) -Prefix app/
+        Remove-KvKey app/k*? -Force
+        Get-Revision | Should -Be ($start + 2)
+        Get-Text | Should -BeNullOrEmpty
+    }
+
+    It 'needs no permission if a new claim makes a removal name every key' {
+        $lease = New-KvLease 1h
+        $claim = 'app/k3/{0:x}' -f $lease.Id
+        # The message is written after the keys were read, and before they are removed.
+        Remove-KvKey app/ -Prefix -Force -Verbose 4>&1 | ForEach-Object {
+            if (-not (Test-KvKey $claim)) { Set-KvKey $claim '' -LeaseId $lease.Id }
+        }
+        Get-Revision | Should -Be ($start + 2)
+        (Get-KvKey app/ -Prefix).Key | Should -Be $claim
+        Remove-KvKey $claim
+    }
+}
+
 Describe 'A plan' {
     BeforeEach {
         Remove-KvKey * -Force

@@ -14,14 +14,15 @@ internal sealed class ChangeClient(string url, string? authorityFile = null) : I
 
     public static string KeyOf(string prefix, int number) => $"{prefix}{number:d6}";
 
-    /// <summary>Returns a request with a new id that gives many keys the same value.</summary>
+    /// <summary>Returns a request with a new id that gives many keys the same value. It may be
+    /// large.</summary>
     public static string Puts(string prefix, int count, string value)
     {
         var encoded = JsonClient.Base64(value);
         var puts = Enumerable.Range(0, count).Select(i => JsonClient.Base64(KeyOf(prefix, i)))
             .Select(key => $$$"""{"request_put":{"key":"{{{key}}}","value":"{{{encoded}}}"}}""");
         var id = Convert.ToBase64String(Guid.NewGuid().ToByteArray());
-        return $$$"""{"id":"{{{id}}}","txn":{"success":[{{{string.Join(',', puts)}}}]}}""";
+        return $$$"""{"id":"{{{id}}}","allow_large":true,"txn":{"success":[{{{string.Join(',', puts)}}}]}}""";
     }
 
     /// <summary>Logs in; all later calls use this user.</summary>

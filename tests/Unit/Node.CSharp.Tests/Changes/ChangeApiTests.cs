@@ -246,7 +246,7 @@ public sealed class ChangeApiTests(NodeFixture fixture) : IClassFixture<NodeFixt
         var puts = Enumerable.Range(0, count)
             .Select(i => new PutRequest { Key = Text($"{prefix}{i:d6}"), Value = value })
             .Select(put => new RequestOp { RequestPut = put });
-        return new() { Txn = new() { Success = { puts } }, CheckOnly = isCheck };
+        return new() { Txn = new() { Success = { puts } }, CheckOnly = isCheck, AllowLarge = true };
     }
 
     private async Task RefusedAsync(

@@ -66,7 +66,7 @@ public sealed class UploadTests
         var value = ByteString.CopyFrom(new byte[1 << 20]);
         var puts = Enumerable.Range(0, 5)
             .Select(i => new RequestOp { RequestPut = new() { Key = Text($"k{i}"), Value = value } });
-        return new() { Txn = new() { Success = { puts } } };
+        return new() { Txn = new() { Success = { puts } }, AllowLarge = true };
     }
 
     private static async Task<Metadata> EnableAuthAsync(RunningNode node)

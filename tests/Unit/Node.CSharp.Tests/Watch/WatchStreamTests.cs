@@ -280,6 +280,22 @@ public sealed class WatchStreamTests
     }
 
     [Fact]
+    public async Task Earlier_revisions_do_not_make_a_response_exceed_the_default_limit_of_gRPC()
+    {
+        await using var fixture = new WatchFixture();
+        var first = fixture.Store.Put("a", new('v', 900_000));
+        var value = new byte[1_300_000];
+        string[] keys = ["b", "c", "d"];
+        var puts = keys.Select(key => Operation.NewPut(new(TestStore.Bytes(key), value, 0)));
+        fixture.Store.Txn(new TxnRequest([], [.. puts], []));
+        var session = fixture.Open();
+        await session.CreateAsync("a", "z", start: first);
+
+        Assert.Single((await session.NextAsync()).Events);
+        Assert.Equal(3, (await session.NextAsync()).Events.Count);
+    }
+
+    [Fact]
     public async Task A_key_deleted_and_put_in_one_transaction_shows_both()
     {
         await using var fixture = new WatchFixture();
