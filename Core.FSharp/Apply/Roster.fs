@@ -13,7 +13,7 @@ type RosterVerdict =
     | Compatible = 0
     /// This member has served from a directory that it no longer has.
     | OwnDataLost = 1
-    /// The same for the peer, unless its roster was delayed until after its first start.
+    /// The same for the peer, unless its roster was delayed until after it chose its id; see `IsChosenBy`.
     | PeerDataLost = 2
     /// Some member has served from two directories, and each side knows another one.
     | OtherHistory = 3
@@ -71,6 +71,11 @@ type Roster private (directories: Map<NodeId, uint64>) =
     member _.Text: string = text
 
     member _.Contains(id: NodeId) : bool = directories.ContainsKey id
+
+    /// True if this process of a member has chosen the id of its directory, which is that of the process. Its
+    /// earlier requests lack the id, and may still be on their way, but it has not lost its data.
+    member _.IsChosenBy(id: NodeId, processId: uint64) : bool =
+        directories.TryFind id = Some processId
 
     member _.With(id: NodeId, directory: uint64) : Roster = Roster(directories.Add(id, directory))
 

@@ -53,9 +53,9 @@ internal sealed class NodeParts : IAsyncDisposable
         _network = new PeerTransport(
             peerOptions, SnapshotEncoder.WriteAsync, metrics, loggers.CreateLogger<PeerTransport>());
         _peerClient = new PeerClient(peerOptions, _network.Probes);
+        var host = HostServices.OfProcess with { Clock = new BeatClock(), ProcessId = peerOptions.ProcessId };
         Engine = new NodeEngine(
-            options, storage, _network, _peerClient, metrics, HostServices.OfProcess with { Clock = new BeatClock() },
-            loggers.CreateLogger<NodeEngine>());
+            options, storage, _network, _peerClient, metrics, host, loggers.CreateLogger<NodeEngine>());
         // The console's pages use the JSON API.
         _figures = options.Console != NodeOptions.ConsoleOff && options.EnableGrpcGateway
             ? new NodeFigures(Engine.Context, Engine.Store, Engine.Raft, Engine.Leadership, Engine.Health, TimeProvider.System)

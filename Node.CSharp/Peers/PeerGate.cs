@@ -145,11 +145,16 @@ internal sealed class PeerGate(PeerServerContext context, ILogger logger)
         RosterVerdict.OtherHistory => (StatusCodes.Status412PreconditionFailed,
             $"members {PeerHeaders.Hex(sender)} and {PeerHeaders.Hex(context.Options.MemberId)} have different histories"),
         _ when context.IsRemoved(sender) => (StatusCodes.Status410Gone, $"member {PeerHeaders.Hex(sender)} has been removed from the cluster"),
-        RosterVerdict.PeerDataLost => DataLost(sender),
+        RosterVerdict.PeerDataLost when !IsFromFirstStart(headers, sender) => DataLost(sender),
         RosterVerdict.OwnDataLost => DataLost(context.Options.MemberId),
         _ when headers.ContainsKey(PeerHeaders.ToStarted) && !context.Handler.ConfirmStarted() => DataLost(context.Options.MemberId),
         _ => null,
     };
+
+    /// <summary>A request from before the sender chose its directory id can arrive after that id, on another
+    /// connection or from a third member.</summary>
+    private bool IsFromFirstStart(IHeaderDictionary headers, ulong sender) =>
+        context.Handler.Roster.IsChosenBy(sender, PeerHeaders.ReadId(headers, PeerHeaders.Process));
 
     /// <returns>Null if the header is malformed.</returns>
     private RosterVerdict? CompareRosters(IHeaderDictionary headers, ulong sender) =>

@@ -11,5 +11,9 @@ internal sealed record HostServices(TimeProvider Clock, IThreads Threads, Random
     /// <inheritdoc cref="HeapGuard.Check"/>
     public Func<HeapAdvice> CheckHeap { get; init; } = HeapGuard.Check;
 
+    /// <summary>The random id that this process sends with each request to a peer; null if its network sends
+    /// none.</summary>
+    public ulong? ProcessId { get; init; }
+
     public static HostServices OfProcess { get; } = new(TimeProvider.System, ProcessThreads.Instance, Random.Shared);
 }

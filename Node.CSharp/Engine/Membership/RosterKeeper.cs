@@ -46,7 +46,11 @@ internal sealed class RosterKeeper(
     {
         lock (_lock)
         {
-            _newId ??= _current.Contains(node.MemberId) ? null : (ulong)node.Host.Random.NextInt64();
+            if (!_current.Contains(node.MemberId))
+            {
+                // Peers recognize the earlier requests of this process by its id (Roster.IsChosenBy).
+                _newId ??= node.Host.ProcessId ?? (ulong)node.Host.Random.NextInt64();
+            }
         }
 
         Check();
