@@ -414,10 +414,7 @@ type internal SnapshotBlocks
         start writer ChangeBlocks.Kind
 
         if isNull changes then
-            let revision = data.Space.Revision
-
-            changes <-
-                ChangeBlockWriter(data.Records, data.ChangeIds, revision, SnapshotFormat.BlockBytes)
+            changes <- data.WriteChanges SnapshotFormat.BlockBytes
 
         changes.Write writer
 

@@ -1,5 +1,6 @@
 // A 64-bit hash of a state, computed over all canonical blocks except the first. It covers all replicated
-// data, but not the applied index and term, which describe a member's progress.
+// data, but not the applied index and term, which describe a member's progress, or the records of
+// compacted revisions.
 namespace Kv.Core.Apply
 
 open System
@@ -52,7 +53,7 @@ type BlockHash() =
 [<RequireQualifiedAccess>]
 module internal StateHash =
     let compute (data: StoreData) : uint64 =
-        let blocks = SnapshotBlocks(data, null, KnownValues.All)
+        let blocks = SnapshotBlocks(data.WithoutKeptRecords(), null, KnownValues.All)
         let writer = FieldWriter(SnapshotFormat.BlockBytes + 4_096)
         let hash = BlockHash()
 

@@ -158,9 +158,14 @@ type StateImport() =
             Keyspace.Empty with
                 Revision = state.Revision
                 CompactRevision = state.CompactRevision
+                SweepFrom = RevisionKey(state.CompactRevision + 1L, 0L)
         }
 
-        StoreState { state.Data with Space = space }
+        StoreState {
+            state.Data with
+                Space = space
+                Records = RecordSweep.finish state.Data.Space state.Data.Records
+        }
 
     /// Returns a state without rows with the added ones, or null if they do not fit it. Replaces `Complete`.
     member _.AddTo(rest: StoreState) : StoreState =
@@ -181,6 +186,7 @@ type StateImport() =
             StoreState {
                 rest.Data with
                     Space = space
+                    Records = RecordSweep.finish space rest.Data.Records
                     Leases = LeaseTree.Build(entries, entries.Length)
                     LeasedKeyBytes = Leases.allKeyBytes entries
             }

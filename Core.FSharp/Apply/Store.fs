@@ -57,7 +57,7 @@ type StoreState internal (data: StoreData) =
 
     /// The state of a new cluster that starts with this data and these members. If `skipped` is above 0, the
     /// new cluster does not use that many revisions, which clients of the old cluster may have seen, and it
-    /// starts without history. The records stay until the next compaction, so that each key keeps its author.
+    /// starts without history. Each key keeps its record.
     member _.InNewCluster(clusterId: uint64, members: Member[], skipped: Revision) : StoreState =
         let fresh = StoreData.Create(clusterId, members)
         let revision = data.Space.Revision + skipped
@@ -114,7 +114,9 @@ type StoreState internal (data: StoreData) =
     member _.SizeBytes: int64 = space.SizeBytes + otherBytes
 
     /// The memory that everything in `SizeBytes` needs. Rows keep values of 1 KiB and more in files.
-    member _.MemoryBytes: int64 = space.MemoryBytes + data.LeasedKeyBytes + otherBytes
+    member _.MemoryBytes: int64 =
+        let keptRunBytes = KeptRuns.RunBytes * int64 data.Records.Kept.Runs.Weight
+        space.MemoryBytes + data.LeasedKeyBytes + keptRunBytes + otherBytes
 
     /// What one more lease adds to `SizeBytes`.
     static member BytesPerLease: int64 = Leases.Bytes
@@ -191,16 +193,16 @@ type StoreState internal (data: StoreData) =
     /// The records and change ids, for a file in etcd's format; see `StateImport.AddChanges`.
     member _.ChangeBlocks: byte[] seq =
         seq {
-            let blockBytes = SnapshotFormat.BlockBytes
-
-            let blocks =
-                ChangeBlockWriter(data.Records, data.ChangeIds, space.Revision, blockBytes)
+            let blocks = data.WriteChanges SnapshotFormat.BlockBytes
 
             while data.HasChanges && not blocks.IsDone do
                 let writer = FieldWriter 256
                 blocks.Write writer
                 yield writer.Detach()
         }
+
+    /// This state without the records of compacted revisions, which no hash may cover.
+    member _.WithoutKeptRecords() : StoreState = StoreState(data.WithoutKeptRecords())
 
     /// The values in files that a transaction compares in this state; null if it cannot need any.
     member this.ValuesComparedBy(request: TxnRequest) : ComparedValues =
@@ -261,8 +263,9 @@ type StoreState internal (data: StoreData) =
     member _.HashKv(revision: Revision) : struct (StoreError * uint32 * Revision * Revision) =
         HashKv.compute space revision
 
-    /// A hash of all replicated data except the applied index and term. Members at the same applied index
-    /// have the same hash. It covers values by their checksums, and costs about as much as writing a snapshot.
+    /// A hash of all replicated data except the applied index and term and the records of compacted revisions.
+    /// Members at the same applied index have the same hash. It covers values by their checksums, and costs
+    /// about as much as writing a snapshot.
     member _.StateHash() : uint64 = StateHash.compute data
 
     member _.LeaseCount: int = data.Leases.Weight

@@ -32,12 +32,34 @@ type internal StoreData = {
         if isNull blocks then
             this
         else
+            let records = blocks.RecordsAt this.Space.Revision
+
             {
                 this with
                     HasChanges = true
-                    Records = blocks.RecordsAt this.Space.Revision
+                    Records =
+                        // A backup stores the rows separately, and `StateImport.AddTo` adds them later.
+                        if this.Space.History.IsEmpty then
+                            records
+                        else
+                            RecordSweep.finish this.Space records
                     ChangeIds = blocks.Ids
             }
+
+    /// The records and ids as blocks.
+    member this.WriteChanges(blockBytes: int) : ChangeBlockWriter =
+        let records = RecordSweep.finish this.Space this.Records
+        ChangeBlockWriter(records, this.ChangeIds, this.Space.Revision, blockBytes)
+
+    /// This state without the records of compacted revisions. Hashes omit them, because Kv 0.7.0 drops them,
+    /// so members that were upgraded at different times have different ones.
+    member this.WithoutKeptRecords() : StoreData = {
+        this with
+            Records = {
+                RevisionRecords.compact this.Space.CompactRevision this.Records with
+                    Kept = KeptRuns.empty
+            }
+    }
 
     static member Create(clusterId: uint64, members: Member[]) : StoreData =
         let ids (learners: bool) =

@@ -200,9 +200,7 @@ type internal StoreEditor(start: StoreData, values: ComparedValues, mayDefer: bo
 
     let compact (revision: Revision) : struct (StoreError * Reply) =
         match space.Compact revision with
-        | StoreError.None ->
-            records <- RevisionRecords.compact revision records
-            empty ()
+        | StoreError.None -> empty ()
         | error -> refused error
 
     let grant (id: LeaseId) (ttl: int64) : struct (StoreError * Reply) =

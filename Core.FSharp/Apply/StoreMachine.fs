@@ -222,15 +222,20 @@ type StoreMachine private () =
         |> Option.map (fun (outcome, _) -> outcome.Index)
         |> Option.defaultValue 0UL<index>
 
-    /// Removes up to `rowsMax` rows that compaction has made unreachable, and frees their memory. Does not
+    /// Removes up to `rowsMax` rows that compaction has made unreachable, and their records. Does not
     /// affect readers or hashes. Returns the same object if nothing is left to do.
     static member CompactSlice(state: StoreState, rowsMax: int) : StoreState =
-        let space = Sweep.slice rowsMax state.Data.Space
+        let removed = List<Revision>()
+        let space = Sweep.slice rowsMax removed state.Data.Space
 
         if Object.ReferenceEquals(space, state.Data.Space) then
             state
         else
-            StoreState { state.Data with Space = space }
+            StoreState {
+                state.Data with
+                    Space = space
+                    Records = RecordSweep.follow space removed state.Data.Records
+            }
 
     /// Replaces rows by the results of `Row.MovedTo`, unless they have been removed. Does not affect readers or
     /// hashes.

@@ -23,6 +23,33 @@ type RecordRun = {
     Author: Author
 }
 
+[<RequireQualifiedAccess>]
+module internal RecordRuns =
+    /// The memory for the objects of an author.
+    [<Literal>]
+    let private AuthorBytes = 128L
+
+    /// The run of revisions that have no record.
+    let none: RecordRun = {
+        First = 0L
+        Time = 0L
+        Author = {
+            User = ""
+            Principal = ""
+            Comment = ""
+        }
+    }
+
+    let isSame (run: RecordRun) (other: RecordRun) : bool =
+        run.Time = other.Time
+        && (Object.ReferenceEquals(run.Author, other.Author) || run.Author = other.Author)
+
+    /// The memory for the comment of a run.
+    let commentBytes (run: RecordRun) : int64 =
+        match run.Author.Comment.Length with
+        | 0 -> 0L
+        | length -> AuthorBytes + int64 (sizeof<char> * length)
+
 /// What the proposing member has added to a command for its record. The texts are slices of the log
 /// entry in UTF-8, so that applying a put does not allocate for them.
 [<Struct; NoEquality; NoComparison>]

@@ -131,7 +131,7 @@ type private ChangeSearch(space: Keyspace, records: RevisionRecords, request: Li
 
     let whole =
         if request.WholeChange > 0L then
-            WholeChange(records, request.WholeChange)
+            WholeChange(records, space.CompactRevision, request.WholeChange)
         else
             null
 

@@ -1,7 +1,8 @@
-// The time, author and comment of each revision that has not been compacted.
+// The time, author and comment of each revision that still has a row.
 namespace Kv.Core.Changes
 
 open System
+open System.Collections.Generic
 open Kv.Core
 
 /// Immutable, and a struct so that adding a record does not allocate.
@@ -12,51 +13,33 @@ type internal RevisionRecords = {
     Open: PageUse
     /// The newest run.
     Last: RecordRun
-    /// The records of earlier revisions have been compacted.
+    /// The pages have the records from this revision on. It follows the sweep of a compaction.
     Floor: Revision
-    /// The memory for the comments of the remaining runs. The overhead of a row covers all else.
-    CommentBytes: int64
-}
+    /// The memory for the comments in the pages. The overhead of a row covers all else.
+    PageCommentBytes: int64
+    /// The records of the rows before `Floor`.
+    Kept: KeptRuns
+} with
+
+    member this.CommentBytes: int64 = this.PageCommentBytes + this.Kept.Bytes
 
 [<RequireQualifiedAccess>]
 module internal RevisionRecords =
-    let private noRun = {
-        First = 0L
-        Time = 0L
-        Author = {
-            User = ""
-            Principal = ""
-            Comment = ""
-        }
-    }
-
-    let private isSame (run: RecordRun) (other: RecordRun) : bool =
-        run.Time = other.Time
-        && (Object.ReferenceEquals(run.Author, other.Author) || run.Author = other.Author)
-
     let empty: RevisionRecords = {
         Full = RecordPageTree.Empty
         Open = PageUse()
-        Last = noRun
+        Last = RecordRuns.none
         Floor = 0L
-        CommentBytes = 0L
+        PageCommentBytes = 0L
+        Kept = KeptRuns.empty
     }
-
-    /// The memory for the objects of an author.
-    [<Literal>]
-    let private AuthorBytes = 128L
-
-    let private bytesOf (run: RecordRun) : int64 =
-        match run.Author.Comment.Length with
-        | 0 -> 0L
-        | length -> AuthorBytes + int64 (sizeof<char> * length)
 
     let private inNewPage (run: RecordRun) (records: RevisionRecords) : RevisionRecords =
         let page = RecordPage()
 
         {
             records with
-                Open = PageUse(page, page.TryAppend(0, noRun, run), run.First)
+                Open = PageUse(page, page.TryAppend(0, RecordRuns.none, run), run.First)
                 Full =
                     if records.Open.Length = 0 then
                         records.Full
@@ -68,7 +51,7 @@ module internal RevisionRecords =
     let add (run: RecordRun) (records: RevisionRecords) : RevisionRecords =
         let last = records.Last
 
-        if isSame run last then
+        if RecordRuns.isSame run last then
             records
         else
             let current = records.Open
@@ -82,7 +65,7 @@ module internal RevisionRecords =
             let added = {
                 records with
                     Last = run
-                    CommentBytes = records.CommentBytes + bytesOf run
+                    PageCommentBytes = records.PageCommentBytes + RecordRuns.commentBytes run
             }
 
             if length = 0 then
@@ -113,7 +96,12 @@ module internal RevisionRecords =
 
     /// Ends the newest run, so that the revisions from this one on have no record.
     let endBefore (revision: Revision) (records: RevisionRecords) : RevisionRecords =
-        add { noRun with First = revision } records
+        add
+            {
+                RecordRuns.none with
+                    First = revision
+            }
+            records
 
     /// The page at a position from 0 to the number of full pages.
     let private pageAt (position: int) (records: RevisionRecords) : PageUse =
@@ -166,11 +154,11 @@ module internal RevisionRecords =
                 let stop = if i + 1 < runs.Count then runs[i + 1].First else next
 
                 if stop > floor && stop <= target then
-                    bytes <- bytes + bytesOf runs[i]
+                    bytes <- bytes + RecordRuns.commentBytes runs[i]
 
         bytes
 
-    /// Removes the records of the revisions before `target`.
+    /// Removes the records of the revisions before `target` from the pages.
     let compact (target: Revision) (records: RevisionRecords) : RevisionRecords =
         let token = EditToken()
         let mutable rest = records
@@ -198,68 +186,108 @@ module internal RevisionRecords =
         {
             rest with
                 Floor = max target records.Floor
-                CommentBytes = records.CommentBytes - freed
+                PageCommentBytes = records.PageCommentBytes - freed
         }
 
-    /// The bytes of each comment, newest first, with the lowest compact revision that frees them.
-    let comments (records: RevisionRecords) : struct (Revision * int64) seq =
-        seq {
-            let mutable next = Int64.MaxValue
+    /// The first revision of the page after that of a revision; the largest number if there is none.
+    let pageAfter (revision: Revision) (records: RevisionRecords) : Revision =
+        let mutable page = PageUse()
 
-            for position in records.Full.Weight .. -1 .. 0 do
-                let page = pageAt position records
-
-                if page.Length > 0 && page.Page.HasComments then
-                    for run in Seq.rev (page.Runs()) do
-                        yield struct (next, bytesOf run)
-                        next <- run.First
-
-                next <- page.First
-        }
+        if records.Full.TryCeiling(revision + 1L, &page) then
+            page.First
+        elif records.Open.First > revision then
+            records.Open.First
+        else
+            Int64.MaxValue
 
     /// The remaining runs, oldest first. They do not depend on how the pages are divided.
     let all (records: RevisionRecords) : RecordRun seq =
         seq {
-            let mutable atFloor = noRun
+            yield! records.Kept.Runs.ToArray()
+            let mutable atFloor = RecordRuns.none
+
+            for run in (pageOf records.Floor records).Runs() do
+                if run.First <= records.Floor then
+                    atFloor <- run
+
+            if not (RecordRuns.isSame atFloor (KeptRuns.last records.Kept)) then
+                yield { atFloor with First = records.Floor }
 
             for position in 0 .. records.Full.Weight do
                 for run in (pageAt position records).Runs() do
-                    if run.First <= records.Floor then
-                        atFloor <- run
-                    else
-                        if not (isSame atFloor noRun) then
-                            yield { atFloor with First = records.Floor }
-                            atFloor <- noRun
-
+                    if run.First > records.Floor then
                         yield run
-
-            if not (isSame atFloor noRun) then
-                yield { atFloor with First = records.Floor }
         }
 
 /// Finds the records of revisions. It is fastest if they are close together. Not thread-safe.
 [<Sealed>]
 type RecordFinder internal (records: RevisionRecords) =
+    let runs = List<RecordRun>()
     let mutable page = PageUse()
-    let mutable runs = page.Runs()
 
-    /// The record of a revision; its time is 0 and its texts are empty if there is none.
-    member _.Find(revision: Revision) : RecordRun =
-        let wanted = RevisionRecords.pageOf revision records
-
+    let load (wanted: PageUse) : unit =
         if not (Object.ReferenceEquals(wanted.Page, page.Page)) then
             page <- wanted
-            runs <- wanted.Runs()
+            runs.Clear()
 
-        match runs.FindLastIndex(fun run -> run.First <= revision) with
-        | at when at >= 0 && revision >= records.Floor -> runs[at]
-        | _ -> RevisionRecords.empty.Last
+            if wanted.Length > 0 then
+                wanted.Page.ReadRuns(wanted.Length, runs)
+
+    /// The number of runs in the page that start at or before a revision.
+    let countAt (revision: Revision) : int =
+        let mutable low = 0
+        let mutable high = runs.Count
+
+        while low < high do
+            let middle = (low + high) >>> 1
+
+            if runs[middle].First <= revision then
+                low <- middle + 1
+            else
+                high <- middle
+
+        low
+
+    let inPages (revision: Revision) : struct (RecordRun * Revision) =
+        load (RevisionRecords.pageOf revision records)
+        let count = countAt revision
+        let run = if count > 0 then runs[count - 1] else RecordRuns.none
+
+        let next =
+            if count < runs.Count then
+                runs[count].First
+            else
+                RevisionRecords.pageAfter revision records
+
+        let first = max run.First records.Floor
+        struct ({ run with First = first }, next)
+
+    /// The run of a revision that has a row, and the revision at which the next run starts.
+    member internal _.FindRun(revision: Revision) : struct (RecordRun * Revision) =
+        if revision < records.Floor then
+            let next = KeptRuns.startAfter revision records.Kept
+            struct (KeptRuns.at revision records.Kept, min next records.Floor)
+        else
+            inPages revision
+
+    /// The record of a revision that has a row; its time is 0 and its texts are empty if there is none.
+    member this.Find(revision: Revision) : RecordRun =
+        let struct (run, _) = this.FindRun revision
+        run
 
 /// The revisions of the command that has made one revision.
 [<Sealed; AllowNullLiteral>]
-type internal WholeChange(records: RevisionRecords, revision: Revision) =
+type internal WholeChange(records: RevisionRecords, compacted: Revision, revision: Revision) =
     let finder = RecordFinder records
-    let author = (finder.Find revision).Author
+
+    /// A compacted revision is incomplete, so it links nothing, even if its record is kept.
+    let authorOf (candidate: Revision) : Author =
+        if candidate < compacted then
+            RecordRuns.none.Author
+        else
+            (finder.Find candidate).Author
+
+    let author = authorOf revision
     let first = ChangeLinks.firstOf revision author
 
     /// Any client can claim to continue a revision, so the author must be the same.
@@ -275,5 +303,4 @@ type internal WholeChange(records: RevisionRecords, revision: Revision) =
         let continues (run: RecordRun) = belongs 0L run.Author
         max revision (RevisionRecords.endOfLast continues first records)
 
-    member _.Contains(candidate: Revision) : bool =
-        belongs candidate (finder.Find candidate).Author
+    member _.Contains(candidate: Revision) : bool = belongs candidate (authorOf candidate)

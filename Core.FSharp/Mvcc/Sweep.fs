@@ -8,7 +8,7 @@ open System.Collections.Generic
 open Kv.Core
 
 [<Sealed>]
-type private SweepRun(start: Keyspace, token: EditToken) =
+type private SweepRun(start: Keyspace, token: EditToken, removed: List<Revision>) =
     let compacted = start.CompactRevision
     let mutable keys = start.Keys
     let mutable history = start.History
@@ -29,6 +29,7 @@ type private SweepRun(start: Keyspace, token: EditToken) =
             for packed in dropped do
                 let row = packed.Read()
                 history <- history.Remove(token, RevisionKey row)
+                removed.Add row.ModRevision
                 pages.Release(packed.Page, row)
                 sizeBytes <- sizeBytes - RowBytes.size row
                 memoryBytes <- memoryBytes - RowBytes.memory row
@@ -78,12 +79,12 @@ type private SweepRun(start: Keyspace, token: EditToken) =
 [<RequireQualifiedAccess>]
 module internal Sweep =
     /// Visits or removes up to `rowsMax` rows, and repacks about half as many. Returns the same object if
-    /// nothing is left to do.
-    let slice (rowsMax: int) (keyspace: Keyspace) : Keyspace =
+    /// nothing is left to do. Adds the revision of each removed row to `removed`.
+    let slice (rowsMax: int) (removed: List<Revision>) (keyspace: Keyspace) : Keyspace =
         if keyspace.IsSwept && keyspace.Pages.Sparse.IsEmpty then
             keyspace
         else
             let token = EditToken()
-            let repack = Repack(SweepRun(keyspace, token).Run rowsMax, token)
+            let repack = Repack(SweepRun(keyspace, token, removed).Run rowsMax, token)
             repack.EmptySparsePages(max 1 (rowsMax / 2))
             repack.Seal()

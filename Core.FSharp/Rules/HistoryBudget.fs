@@ -1,10 +1,39 @@
-// The space that the automatic retention allows for history: replaced values, deletions and comments.
+// The space that the automatic retention allows for history: replaced values, deletions and their comments.
 namespace Kv.Core.Rules
 
+open System
+open System.Collections.Generic
 open Kv.Core
 open Kv.Core.Mvcc
 open Kv.Core.Changes
 open Kv.Core.Apply
+
+/// Counts each comment that a compaction can free, once. That excludes the comments of current values.
+[<Sealed>]
+type private CommentCounter(space: Keyspace, records: RevisionRecords) =
+    let finder = RecordFinder records
+    let seen = HashSet<Revision>()
+
+    let isCurrent (row: RowRef) : bool =
+        not row.IsTombstone
+        && row.Is(Versions.newest (KeyEntries.ofChange space.Keys row))
+
+    /// The bytes of the comment of a revision; 0 if they are already counted, or cannot be freed.
+    member _.Take(revision: Revision) : int64 =
+        if records.CommentBytes = 0L then
+            0L
+        else
+            let struct (run, next) = finder.FindRun revision
+            let bytes = RecordRuns.commentBytes run
+
+            if
+                bytes > 0L
+                && seen.Add next
+                && RecordSweep.firstRow space isCurrent next run.First = Int64.MaxValue
+            then
+                bytes
+            else
+                0L
 
 [<AbstractClass; Sealed>]
 type HistoryBudget private () =
@@ -15,8 +44,9 @@ type HistoryBudget private () =
     [<Literal>]
     static let LimitShare = 10L
 
-    /// The size of the value that a change has replaced or deleted; 0 if that is already compacted.
-    static let replacedBytes (space: Keyspace) (change: RowRef) : int64 =
+    /// The size of the value that a change has replaced or deleted, with its comment; 0 if that value is
+    /// already compacted.
+    static let replacedBytes (space: Keyspace) (comments: CommentCounter) (change: RowRef) : int64 =
         if change.ModRevision <= space.CompactRevision || change.Read().Version = 1L then
             0L
         else
@@ -24,14 +54,14 @@ type HistoryBudget private () =
 
             match (Versions.at entry (change.ModRevision - 1L)).ReadLive() with
             | null -> 0L
-            | replaced -> RowBytes.size replaced
+            | replaced -> RowBytes.size replaced + comments.Take replaced.ModRevision
 
     /// Adds up the history from the newest revision backwards, so the work depends on the budget and not
-    /// on the excess, and compacted rows that are still in memory do not count.
+    /// on the excess, and compacted rows that are still in memory do not count. A comment counts with
+    /// the last of its rows that a compaction removes, which is the first that the search finds.
     static let search (data: StoreData) (budget: int64) : Revision =
         let space = data.Space
-        use comments = (RevisionRecords.comments data.Records).GetEnumerator()
-        let mutable hasComment = comments.MoveNext()
+        let comments = CommentCounter(space, data.Records)
         let mutable position = space.History.Weight - 1
         let mutable change = RowRef.None
         let mutable hasChange = position >= 0 && space.History.TryAt(position, &change)
@@ -42,20 +72,15 @@ type HistoryBudget private () =
             let revision = change.ModRevision
             let mutable replaced = 0L
 
-            while hasComment && (let struct (freedAt, _) = comments.Current in freedAt > revision) do
-                let struct (_, bytes) = comments.Current
-                kept <- kept + bytes
-                hasComment <- comments.MoveNext()
-
             while hasChange && change.ModRevision = revision do
                 if change.IsTombstone then
-                    kept <- kept + RowBytes.size (change.Read())
+                    kept <- kept + RowBytes.size (change.Read()) + comments.Take revision
 
-                replaced <- replaced + replacedBytes space change
+                replaced <- replaced + replacedBytes space comments change
                 position <- position - 1
                 hasChange <- position >= 0 && space.History.TryAt(position, &change)
 
-            // A compaction at this revision frees the replaced values, but keeps its deletions and comment.
+            // A compaction at this revision frees the replaced values, but keeps its deletions.
             if kept > budget then
                 target <- min (revision + 1L) space.Revision
             elif kept + replaced > budget then

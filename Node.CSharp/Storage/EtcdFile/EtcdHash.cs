@@ -6,14 +6,15 @@ using Kv.Core.Mvcc;
 namespace Kv.Node.Storage.EtcdFile;
 
 /// <summary>Computes the hash of <c>Maintenance.Hash</c>: a CRC-32C over all data of a member, equal to that of the snapshot
-/// file it would send. Any difference in the data changes it. To compare the keys of members, use <c>HashKV</c>.</summary>
+/// file it would send, without the records of compacted revisions. Any other difference in the data changes
+/// it. To compare the keys of members, use <c>HashKV</c>.</summary>
 internal static class EtcdHash
 {
     public static uint Of(StoreState state, CancellationToken token)
     {
         uint hash = 0;
         var buffer = new byte[EtcdFileFormat.PageBytes];
-        foreach (var (name, open) in EtcdBuckets.Of(state))
+        foreach (var (name, open) in EtcdBuckets.Of(state.WithoutKeptRecords()))
         {
             hash = Crc32C.Append(hash, Encoding.ASCII.GetBytes(name));
             var pairs = open();

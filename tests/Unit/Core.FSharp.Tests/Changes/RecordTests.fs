@@ -175,7 +175,7 @@ let private listAll (state: StoreState) (request: ListRequest) : Listed list =
     List.ofSeq listed
 
 /// A history with random writes, and the changes that a list of all keys must have without compaction.
-let private randomHistory (random: Random) (store: TestStore) (keyCount: int) : List<Listed> =
+let private randomHistory (random: Random) (store: TestStore) keyCount (timeOf: int -> int) =
     let values = Dictionary<string, string>()
     let expected = List<Listed>()
 
@@ -206,7 +206,7 @@ let private randomHistory (random: Random) (store: TestStore) (keyCount: int) : 
                     Operation.Put(Ask.put key value)
         ]
 
-        let user, time = $"u{random.Next 2}", 1_000L + int64 (step / 3 - random.Next 2)
+        let user, time = $"u{random.Next 2}", 1_000L + int64 (timeOf step)
         let comment = if random.Next 2 = 0 then "" else $"c{step / 2}"
         let caller = Caller.User(user, 1UL).WithComment comment
         run store time caller (Command.Txn(Ask.txn [] operations []))
@@ -235,7 +235,9 @@ let ``pages of changes match a model before and after compactions and snapshots`
     let random = Random seed
     let store = enabled ()
     let keyCount = if seed % 2 = 0 then 2_000 else 20
-    let history = randomHistory random store keyCount
+
+    let history =
+        randomHistory random store keyCount (fun step -> step / 3 - random.Next 2)
 
     for compacted in [ 0L; int64 (random.Next(2, 200)); int64 (random.Next(200, 402)) ] do
         if compacted > 0L then
@@ -281,18 +283,22 @@ let ``pages of changes match a model before and after compactions and snapshots`
 let ``the history fits into its budget at the revision found and at no earlier one`` (seed: int) =
     let random = Random seed
     let store = enabled ()
-    randomHistory random store 20 |> ignore
+    randomHistory random store 20 id |> ignore
+    run store 1L Caller.Nobody (put "last")
     // The compacted rows stay in memory, and must not count.
     store.Compact(int64 (random.Next(2, 100)))
 
-    let historyAt (revision: Revision) : int64 =
+    let sizeAt (revision: Revision) : int64 =
         let copy = TestStore store.State
 
         if revision > copy.State.CompactRevision then
             copy.Compact revision
 
         copy.Sweep()
-        copy.State.SizeBytes - copy.State.LiveBytes
+        copy.State.SizeBytes
+
+    let historyAt (revision: Revision) =
+        sizeAt revision - sizeAt store.State.Revision
 
     let whole = historyAt 0L
     Assert.Equal(0L, HistoryBudget.RevisionToFit(store.State, whole))
@@ -300,6 +306,103 @@ let ``the history fits into its budget at the revision found and at no earlier o
     for budget in whole - 1L :: [ for _ in 1..10 -> random.NextInt64(5_000L, whole) ] do
         let revision = HistoryBudget.RevisionToFit(store.State, budget)
         Assert.InRange(budget, historyAt revision, historyAt (revision - 1L) - 1L)
+
+[<Fact>]
+let ``the comments of current values do not count toward the budget of the history`` () =
+    let store = enabled ()
+    let caller = Caller.Nobody.WithComment(String('c', 1_000))
+
+    for number in 1..100 do
+        run store (int64 number) caller (put $"k{number}")
+
+    store.Compact 50L
+    store.Sweep()
+    Assert.Equal(0L, HistoryBudget.RevisionToFit(store.State, 1_000L))
+    run store 200L Caller.Nobody (put "k1")
+    Assert.Equal(store.State.Revision, HistoryBudget.RevisionToFit(store.State, 1_000L))
+
+/// Stores a state as a backup does, with its rows apart from the rest.
+let private throughBackup (state: StoreState) : StoreState =
+    let import, rows = StateImport(), List<Row>()
+    state.ReadRows(null, Int32.MaxValue, rows)
+    Assert.All(rows, (fun row -> Assert.True(import.AddRow row)))
+    import.AddTo(Snapshot.read (Snapshot.blocks (StateImport.WithoutRows state)))
+
+/// Few different records make runs repeat, so they merge when the run between them ends.
+[<Property(MaxTest = 20)>]
+let ``each row keeps its record, and only rows keep records`` (seed: int) =
+    let random = Random seed
+    let store = enabled ()
+    let written = Dictionary<Revision, string>()
+    let keys = [| for number in 1..30 -> $"k{number}" |]
+
+    let assertRecords (state: StoreState) =
+        for key in keys do
+            let listed = recordsOf state key ""
+            Assert.All(listed, (fun (revision, text) -> Assert.Equal(written[revision], text)))
+
+            match state.Get(Text.bytes key, 0L) with
+            | null -> ()
+            | row -> Assert.Equal(row.ModRevision, fst listed.Head)
+
+    for step in 1..900 do
+        let time, comment = random.GetItems([| 0L, ""; 1L, ""; 1L, "why"; 2L, "" |], 1)[0]
+
+        let operations = [
+            for key in Array.distinct (random.GetItems(keys, random.Next(1, 3))) ->
+                if random.Next 5 = 0 then
+                    Operation.Delete(Ask.delete key "")
+                else
+                    Operation.Put(Ask.put key "v")
+        ]
+
+        let command = Command.Txn(Ask.txn [] operations [])
+        run store time (Caller.Nobody.WithComment comment) command
+        written.TryAdd(store.State.Revision, $"{time}   {comment}".Trim()) |> ignore
+
+        if
+            step > 400
+            && random.Next 25 = 0
+            && store.State.CompactRevision < store.State.Revision
+        then
+            let state = store.State
+            store.Compact(random.NextInt64(state.CompactRevision, state.Revision) + 1L)
+            let partly = StoreMachine.CompactSlice(store.State, random.Next(1, 100))
+            let swept = TestStore partly
+            swept.Sweep()
+            let blocks = Snapshot.blocks swept.State
+
+            for copy in [ Snapshot.read blocks; throughBackup store.State ] do
+                Assert.Equal(swept.State.MemoryBytes, copy.MemoryBytes)
+                assertRecords copy
+
+            for unfinished in [ store.State; partly; swept.State ] do
+                Assert.Equal<byte[][]>(blocks, Snapshot.blocks unfinished)
+                assertRecords unfinished
+
+            if random.Next 3 > 0 then
+                store.Sweep()
+
+    let members = Array.ofSeq store.State.Members
+    assertRecords (Snapshot.read (Snapshot.blocks (store.State.InNewCluster(2UL, members, 1_000L))))
+    run store 0L Caller.Nobody (Command.DeleteRange(Ask.delete "k" "l"))
+    run store 0L Caller.Nobody (put "other")
+    store.Compact store.State.Revision
+    store.Sweep()
+    Assert.Equal(store.State.LiveBytes, store.State.SizeBytes)
+    Assert.True(store.State.Data.Records.Kept.Runs.IsEmpty)
+
+[<Fact>]
+let ``a member that has dropped the records of compacted revisions has the same hash`` () =
+    let store = enabled ()
+
+    for time, key in List.indexed [ "a"; "b"; "c" ] do
+        run store (int64 time + 1L) Caller.Nobody (put key)
+
+    store.Compact 4L
+    let dropped = Snapshot.read (Snapshot.blocks (store.State.WithoutKeptRecords()))
+    Assert.Equal<(int64 * string) list>([ 2L, "0" ], recordsOf dropped "a" "")
+    Assert.Equal(store.State.StateHash(), dropped.StateHash())
 
 [<Fact>]
 let ``the history of a single key includes its version from before the compaction`` () =
@@ -310,7 +413,7 @@ let ``the history of a single key includes its version from before the compactio
 
     run store 5L Caller.Nobody (Command.DeleteRange(Ask.delete "a" ""))
     store.Compact 5L
-    Assert.Equal<(int64 * string) list>([ 6L, "5"; 3L, "0" ], recordsOf store.State "a" "")
+    Assert.Equal<(int64 * string) list>([ 6L, "5"; 3L, "2" ], recordsOf store.State "a" "")
     Assert.Equal<(int64 * string) list>([ 6L, "5" ], recordsOf store.State "a" "b")
 
 /// Every visited key or row is added to a list, so allocations show how many were visited.
