@@ -167,6 +167,7 @@ module internal Access =
             | Command.V2Expire _
             | Command.TokenIssue _
             | Command.TokenEnd _
+            | Command.RaiseRevision _
             | Command.Nothing
             | Command.FollowEtcd _
             | Command.LeaveEtcd

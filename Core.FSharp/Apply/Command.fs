@@ -76,5 +76,8 @@ type Command =
     /// Every member supports changes and records. From here on, the log and snapshots contain them.
     | EnableChanges
     | Change of Request: ChangeRequest
+    /// Skips the revisions up to this one, which lost members may have used. Only a member that removes all
+    /// others writes it, so none of them has to support it.
+    | RaiseRevision of Revision: Revision
     /// A user has signed out. `Now` is the proposer's clock in seconds since 1970. Needs `EnableChanges`.
     | TokenEnd of Token: EndedToken * Now: int64

@@ -72,6 +72,9 @@ module internal CommandTag =
     let Change = 19uy
 
     [<Literal>]
+    let RaiseRevision = 29uy
+
+    [<Literal>]
     let V2Write = 40uy
 
     [<Literal>]
@@ -163,6 +166,9 @@ module private CommandFields =
             RequestCodec.writeTxn writer request
         | Command.Compact revision ->
             writer.Byte CommandTag.Compact
+            writer.Signed revision
+        | Command.RaiseRevision revision ->
+            writer.Byte CommandTag.RaiseRevision
             writer.Signed revision
         | Command.LeaseGrant(id, ttl) ->
             writer.Byte CommandTag.LeaseGrant
@@ -285,6 +291,7 @@ module private CommandFields =
         | CommandTag.DeleteRange -> Command.DeleteRange(RequestCodec.readDelete &reader)
         | CommandTag.Txn -> Command.Txn(RequestCodec.readTxn &reader)
         | CommandTag.Compact -> Command.Compact(reader.Signed())
+        | CommandTag.RaiseRevision -> Command.RaiseRevision(reader.Signed())
         | CommandTag.LeaseGrant -> readGrant &reader
         | CommandTag.LeaseRevoke -> Command.LeaseRevoke(reader.Signed())
         | CommandTag.LeaseCheckpoint -> readCheckpoint &reader
@@ -352,6 +359,7 @@ type CommandCodec private () =
         | Command.Change request -> IdTagBytes + ChangeCodec.size request
         | Command.DeleteRange _
         | Command.Compact _
+        | Command.RaiseRevision _
         | Command.LeaseGrant _
         | Command.LeaseRevoke _
         | Command.LeaseCheckpoint _

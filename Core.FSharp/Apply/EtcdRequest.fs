@@ -373,6 +373,7 @@ module internal EtcdRequest =
         | Command.MemberUpdate _
         | Command.V2Write _
         | Command.V2Expire _
+        | Command.RaiseRevision _
         | Command.Nothing
         | Command.LeaveEtcd
         | Command.EnableChanges

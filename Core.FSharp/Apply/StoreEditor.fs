@@ -203,6 +203,14 @@ type internal StoreEditor(start: StoreData, values: ComparedValues, mayDefer: bo
         | StoreError.None -> empty ()
         | error -> refused error
 
+    let raiseRevision (revision: Revision) : struct (StoreError * Reply) =
+        if revision <= space.VisibleRevision || revision > int64 Limits.countMax then
+            refused StoreError.Malformed
+        else
+            records <- RevisionRecords.endBefore (space.VisibleRevision + 1L) records
+            space.SkipTo revision
+            empty ()
+
     let grant (id: LeaseId) (ttl: int64) : struct (StoreError * Reply) =
         let ttl =
             if isNull cluster.Etcd then
@@ -366,6 +374,7 @@ type internal StoreEditor(start: StoreData, values: ComparedValues, mayDefer: bo
         | Command.Auth _
         | Command.TokenIssue _
         | Command.TokenEnd _
+        | Command.RaiseRevision _
         | Command.Nothing
         | Command.FollowEtcd _
         | Command.LeaveEtcd
@@ -377,6 +386,7 @@ type internal StoreEditor(start: StoreData, values: ComparedValues, mayDefer: bo
         | Command.DeleteRange request -> deleteAlone request
         | Command.Txn request -> txn request
         | Command.Compact revision -> compact revision
+        | Command.RaiseRevision revision -> raiseRevision revision
         | Command.LeaseGrant(id, ttl) -> grant id ttl
         | Command.LeaseRevoke id -> revoke id
         | Command.LeaseExpire ids -> expire ids

@@ -184,6 +184,9 @@ type internal KeyspaceEditor(start: Keyspace, token: EditToken) =
             revision <- revision + 1L
             changes <- 0L
 
+    /// Continues from a later revision, without a change.
+    member _.SkipTo(later: Revision) : unit = revision <- later
+
     /// Makes revisions below `target` unreadable immediately. Their rows are removed later, in slices.
     member _.Compact(target: Revision) : StoreError =
         if target <= compactRevision then

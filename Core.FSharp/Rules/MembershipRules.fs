@@ -43,6 +43,15 @@ type MembershipRules private () =
 
         hasQuorum || (wasForced && hasGrown)
 
+    /// True if the cluster may have acknowledged writes that are not in the log of the member `self`. `members`
+    /// are those at the end of that log. Even a minority of other voters may have changed the members since.
+    static member MayLackWrites(members: IReadOnlyList<Member>, self: NodeId) : bool =
+        let voters = members |> Seq.filter (fun known -> not known.IsLearner) |> Seq.toArray
+        let others = voters |> Array.filter (fun voter -> voter.Id <> self)
+
+        others.Length >= Quorum.majority voters.Length
+        || others |> Array.exists (fun voter -> voter.ClientUrls.Length > 0)
+
     /// The highest commit index that a leader has sent, after this message. It may exceed this member's log.
     static member LeaderCommit(previous: LogIndex, received: Message) : LogIndex =
         match received.Body with

@@ -48,6 +48,11 @@ internal static partial class Log
     public static partial void NewClusterForced(
         this ILogger logger, string cluster, string member, string dropped, ulong entries);
 
+    [LoggerMessage(293, LogLevel.Warning,
+        "--force-new-cluster: raised the revision from {Previous} to {Revision} and compacted the history, "
+        + "because the removed members may have had later writes")]
+    public static partial void RevisionRaised(this ILogger logger, long previous, long revision);
+
     [LoggerMessage(214, LogLevel.Warning,
         "the store uses {Bytes} bytes, and has reached its quota of {Quota}: "
         + "raised the alarm NOSPACE; {Advice}")]

@@ -100,7 +100,7 @@ internal sealed partial class NodeStorage : IDisposable
             storage = plan is StartPlan.Recover member
                 ? Recover(member, options, disk, host, files, logger, wal, directoryLock, token)
                 : Create(origin!, options, disk, host, files, logger, wal, directoryLock);
-            await ForcedCluster.ConsiderAsync(options, storage, search, logger, token);
+            await ForcedCluster.ConsiderAsync(options, storage, search, host.Clock, logger, token);
             return storage;
         }
         catch

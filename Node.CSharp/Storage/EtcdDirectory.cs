@@ -77,10 +77,13 @@ internal static class EtcdDirectory
         Add("--initial-cluster-token", options.InitialClusterToken, options.InitialClusterToken != standard.InitialClusterToken);
         Add("--initial-advertise-peer-urls", UrlList.Show(options.InitialAdvertisePeerUrls),
             UrlList.Show(options.InitialAdvertisePeerUrls) != UrlList.Show(standard.InitialAdvertisePeerUrls));
+        var needsTime = options.InitialCluster.Count > 1;
+        Add("--bump-time", "NOW", needsTime);
         var steps = isWhole
             ? $"run \"kvnode snapshot restore {ShellText.Quote(Path.GetFullPath(database))} --skip-hash-check{restore}\""
             : $"with etcd running, run \"etcdctl{Endpoint(options)} snapshot save {SavedFile}\"; "
                 + $"stop etcd, and run \"kvnode snapshot restore {SavedFile}{restore}\" (on every member, with this same file)";
+        steps += needsTime ? ", where NOW is the current time, and the same for all members" : "";
         return $"{options.DataDir} is the data directory of etcd{version} and was not changed. To migrate its data, {steps}; "
             + $"then start kvnode with{places}"
             + (members > 1 ? "; or keep the cluster running, and replace its members with kvnodes one by one" : "");

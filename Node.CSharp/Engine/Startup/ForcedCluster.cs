@@ -1,4 +1,5 @@
 using Kv.Core.Apply;
+using Kv.Core.Auth;
 using Kv.Core.Raft;
 using Kv.Core.Rules;
 using Kv.Node.Diagnostics;
@@ -15,7 +16,9 @@ namespace Kv.Node.Engine.Startup;
 internal static class ForcedCluster
 {
     /// <summary>Applies the flag, unless it was left in the settings after a recovery.</summary>
-    public static async Task ConsiderAsync(NodeOptions options, NodeStorage storage, IClusterSearch search, ILogger logger, CancellationToken token)
+    public static async Task ConsiderAsync(
+        NodeOptions options, NodeStorage storage, IClusterSearch search, TimeProvider clock, ILogger logger,
+        CancellationToken token)
     {
         var (self, mark) = (storage.Identity.MemberId, new Markers(storage.Disk, options).Forced);
         if (!options.ForceNewCluster)
@@ -25,7 +28,8 @@ internal static class ForcedCluster
         }
 
         var wasForced = mark.Exists;
-        Member[] members = [.. ValueReader.Apply(storage.State, storage.Entries).Members];
+        var latest = ValueReader.Apply(storage.State, storage.Entries);
+        Member[] members = [.. latest.Members];
         // A copy at another address becomes a separate cluster, and does not affect the running one.
         var running = members.Any(member => member.Id == self && ClusterIdentity.HasPeerUrls(member, options.InitialAdvertisePeerUrls))
             ? await search.FindRunningAsync(storage.Identity, storage.Roster, members.Where(member => member.Id != self), token)
@@ -38,7 +42,7 @@ internal static class ForcedCluster
         }
         else
         {
-            (storage.HardState, storage.Entries) = Make(storage, members, logger);
+            (storage.HardState, storage.Entries) = Make(storage, latest, clock.GetUtcNow(), logger);
         }
 
         if (!wasForced)
@@ -52,17 +56,21 @@ internal static class ForcedCluster
     /// acknowledged them, and a follower learns of commits later than the leader. Callers of unacknowledged writes
     /// received an unknown outcome, so keeping those writes is correct.</summary>
     /// <returns>The resulting hard state and log entries.</returns>
-    private static (HardState HardState, Entry[] Entries) Make(NodeStorage storage, Member[] members, ILogger logger)
+    private static (HardState HardState, Entry[] Entries) Make(
+        NodeStorage storage, StoreState latest, DateTimeOffset now, ILogger logger)
     {
         var (identity, state, hardState, entries, log) = (storage.Identity, storage.State, storage.HardState, storage.Entries, storage.Log);
         var self = identity.MemberId;
         var last = entries.Length == 0 ? state.Mark.Index : entries[^1].Index;
         var all = new HardState(hardState.Term, hardState.Vote, last);
         var raft = RaftMachine.Restore(new RaftOptions(self, 10, 1, 0), all, state.Mark, entries).Status;
-        var own = members.First(member => member.Id == self);
-        var others = members.Where(member => member.Id != self).ToArray();
+        var own = latest.Members.First(member => member.Id == self);
+        var others = latest.Members.Where(member => member.Id != self).ToArray();
         var term = Math.Max(raft.Term, 1);
-        var added = Changes(own, others)
+        var mayLackWrites = MembershipRules.MayLackWrites(latest.Members, self);
+        var revision = latest.Revision + (mayLackWrites ? RevisionBump.Of(latest.Revision, now) : 0);
+        // The members are removed last, so that a start after a crash cannot omit the raise.
+        var added = (mayLackWrites ? RaiseTo(revision) : []).Concat(Changes(own, others))
             .Select((change, i) => new Entry(last + (ulong)i + 1, term, change.Kind, change.Data))
             .ToArray();
         // Write in two steps, because the commit index must never cover entries that are not durable.
@@ -73,8 +81,21 @@ internal static class ForcedCluster
             identity.ClusterId.ToString("x"), self.ToString("x"),
             others.Length == 0 ? "none" : string.Join(", ", others.Select(member => $"{member.Name} {member.Id:x}".Trim())),
             last - Math.Min(last, hardState.Commit));
+        if (mayLackWrites)
+        {
+            logger.RevisionRaised(latest.Revision, revision);
+        }
+
         return (after, [.. entries, .. added]);
     }
+
+    /// <summary>Skips the revisions of lost writes. The compaction makes clients that have seen such writes
+    /// read everything again.</summary>
+    private static IEnumerable<(EntryKind Kind, byte[] Data)> RaiseTo(long revision) =>
+    [
+        (EntryKind.Normal, CommandCodec.Encode(0, Command.NewRaiseRevision(revision), Caller.Node)),
+        (EntryKind.Normal, CommandCodec.Encode(0, Command.NewCompact(revision), Caller.Node)),
+    ];
 
     /// <summary>Changes one member at a time, so that each configuration follows from the previous one.</summary>
     private static IEnumerable<(EntryKind Kind, byte[] Data)> Changes(Member own, IEnumerable<Member> others)

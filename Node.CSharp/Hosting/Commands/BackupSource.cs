@@ -3,6 +3,7 @@ using Kv.Core.Apply;
 using Kv.Node.Engine.Joining;
 using Kv.Node.Options;
 using Kv.Node.Platform;
+using Kv.Node.Storage;
 using Kv.Node.Storage.Backups;
 using Kv.Node.Storage.EtcdFile;
 using Kv.Node.Storage.Values;

@@ -19,7 +19,8 @@ internal sealed class RestoreCommand
         Creates the data directory for a member of a new cluster from a snapshot of kvnode or etcd. For a
         cluster of several members, restore the same file for each member, with the same --initial-cluster
         and token, but its own --name and --initial-advertise-peer-urls. Then start each member with these
-        flags. Keys, leases, users and alarms are kept; the members are those in --initial-cluster.
+        flags. The restores of several members also need the same --bump-time.
+        Keys, leases, users and alarms are kept; the members are those in --initial-cluster.
         The revision is raised and the history is compacted, so that no revision is used twice.
         With --from, restores any point in time from a backup made with --backup-to, including users.
         """;
@@ -77,11 +78,7 @@ internal sealed class RestoreCommand
     /// <exception cref="OptionsException">The data cannot be restored.</exception>
     public static async Task<MemberOrigin> ReadAsync(RestoreSource source, NodeOptions options, ClusterIdentity cluster, ILogger logger)
     {
-        var command = new RestoreCommand
-        {
-            _bump = source.HasDefaultBump ? null : source.Bump,
-            _bumpTime = DateTimeOffset.UtcNow,
-        };
+        var command = new RestoreCommand { _bump = source.HasDefaultBump ? null : source.Bump };
         var shown = UrlCredentials.Hide(source.File + source.Backup);
         IDisposable? held = null;
         try
@@ -172,14 +169,14 @@ internal sealed class RestoreCommand
             "Increase the revision by N, and compact the history; 0: keep both, for a copy.",
             text => _bump = FlagValue.Integer(text, 0, BumpMax))
         {
-            Default = $"from --bump-time, or {RevisionBump.Fixed} without a time",
+            Default = "from --bump-time",
         },
         new CommandFlag("bump-time", "TIME",
             "The current time, which must be the same for all members. The revision then also exceeds those "
             + "of earlier restores.",
             text => _bumpTime = TimeText.Parse(text, TimeZoneInfo.Local))
         {
-            Default = "now, for a single member",
+            Default = "now; required for several members",
         },
         new CommandFlag("mark-compacted", "", "As in etcdutl; a raised revision is always compacted.",
             text => _marksCompacted = FlagValue.Boolean(text)),
@@ -191,7 +188,7 @@ internal sealed class RestoreCommand
         IsOperandOptional = true,
     };
 
-    private void PrepareBump()
+    private void CheckBumpFlags()
     {
         if (_marksCompacted == (_bump == 0))
         {
@@ -199,16 +196,23 @@ internal sealed class RestoreCommand
                 ? "--mark-compacted requires --bump-revision above 0"
                 : "--mark-compacted=false requires --bump-revision 0");
         }
+    }
 
-        // Members that restore on their own must reach the same revision, so they cannot use their clocks.
-        if (_options.InitialCluster.Count <= 1)
+    /// <summary>Members that restore on their own must reach the same revision, so they cannot use their
+    /// clocks. A fixed number would repeat the revisions of an earlier restore.</summary>
+    private void RequireSharedBump()
+    {
+        if (_options.InitialCluster.Count > 1 && _bump is null && _bumpTime is null)
         {
-            _bumpTime ??= DateTimeOffset.UtcNow;
+            throw new OptionsException(
+                "the members must agree on a revision that no earlier cluster has used: add --bump-time (in "
+                + "PowerShell, -BumpTime) with the current time as YYYY-MM-DDThh:mm:ssZ, and use exactly the "
+                + "same time for all members");
         }
     }
 
     /// <summary>Fixes the number of revisions to skip.</summary>
-    private long BumpFrom(long saved) => _bump ??= RevisionBump.Of(saved, _bumpTime);
+    private long BumpFrom(long saved) => _bump ??= RevisionBump.Of(saved, _bumpTime ?? DateTimeOffset.UtcNow);
 
     /// <summary>Returns true if there is nothing to do: the node has data, and the flags keep existing data.</summary>
     private bool IsDone(NodeOptions options)
@@ -230,7 +234,7 @@ internal sealed class RestoreCommand
             return;
         }
 
-        PrepareBump();
+        CheckBumpFlags();
         if (_backup.File.Length > 0)
         {
             await _backup.WriteFileAsync(state => _bump == 0 ? state : Bumped(state, state.ClusterId, state.Members));
@@ -245,6 +249,7 @@ internal sealed class RestoreCommand
 
         var asked = ClusterIdentity.OfNewCluster(options);
         RestoredDirectory.RequireEmpty(options);
+        RequireSharedBump();
         using var restored = await _backup.ReadAsync(options.DataDir, Warn);
         // Members restored to different points in time, or with different losses, must not form a cluster.
         ulong[] content = restored.Losses.Count > 0 ? [restored.State.StateHash()] : [];
@@ -256,7 +261,7 @@ internal sealed class RestoreCommand
 
     private void Restore(string path)
     {
-        PrepareBump();
+        CheckBumpFlags();
         var options = OptionsValidator.Complete(_options, new HashSet<string>(), []);
         if (IsDone(options))
         {
@@ -266,6 +271,7 @@ internal sealed class RestoreCommand
         var cluster = ClusterIdentity.OfNewCluster(options);
         var disk = new PhysicalDisk();
         RestoredDirectory.RequireEmpty(options);
+        RequireSharedBump();
         Write(disk, options, cluster, ReadFile(disk, path, cluster, new TemporaryValues(options.DataDir)), path);
     }
 

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
 using Kv.Core.Apply;
+using Kv.Core.Rules;
 using Kv.Node.Options;
 using Kv.Node.Platform;
 using Kv.Node.Storage;
@@ -15,10 +16,6 @@ namespace Kv.Node.Hosting.Commands;
 internal sealed class SalvageCommand
 {
     public const string Name = "salvage";
-
-    /// <summary>Clients may have seen revisions that are lost, so the new ones start far above them. A node cannot write this
-    /// many revisions before it may need to be salvaged again.</summary>
-    private const long SkippedRevisions = 1_000_000_000;
 
     private const string Summary = """
         Recovers data from a damaged node, for example one with a truncated log or lost value files.
@@ -90,7 +87,10 @@ internal sealed class SalvageCommand
         }
 
         var own = FindOwn(remains);
-        var skipped = _bump ?? (remains.IsWhole ? 0 : SkippedRevisions);
+        // Clients may have seen the revisions of lost writes.
+        var isComplete = remains.IsWhole && !MembershipRules.MayLackWrites(remains.State.Members, own.Id);
+        var bump = RevisionBump.Of(remains.State.Revision, DateTimeOffset.UtcNow);
+        var skipped = _bump ?? (isComplete ? 0 : bump);
         if (skipped > StateImport.RevisionMax - remains.State.Revision)
         {
             throw new OptionsException("the revision would be too large: specify a lower --bump-revision");

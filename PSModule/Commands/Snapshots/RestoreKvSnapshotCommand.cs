@@ -119,6 +119,12 @@ public sealed class RestoreKvSnapshotCommand : NodeProgramCommandBase
     [ValidateRange(0, long.MaxValue)]
     public long BumpRevision { get; set; }
 
+    /// <summary>The current time, from which the new revision follows. Members that are restored by separate
+    /// commands need the same time.</summary>
+    [Parameter]
+    [TimeTransformation]
+    public DateTime? BumpTime { get; set; }
+
     /// <summary>Renames a data directory that is not empty, by appending the time to its name.</summary>
     [Parameter]
     [UnsetTransformation(false)]
@@ -141,6 +147,11 @@ public sealed class RestoreKvSnapshotCommand : NodeProgramCommandBase
         if (At is not null && Revision > 0)
         {
             End(KvValueException.Conflict("-At and -Revision cannot be used together."), Revision);
+        }
+
+        if (BumpTime is not null && HasBump)
+        {
+            End(KvValueException.Conflict("-BumpTime and -BumpRevision cannot be used together."), BumpTime);
         }
 
         if (DataDirectory is null)
@@ -232,10 +243,22 @@ public sealed class RestoreKvSnapshotCommand : NodeProgramCommandBase
     private string[] SharedTime(KvNode node, string members)
     {
         var restored = _nodes.Distinct().Count(other => other.ClusterPath == node.ClusterPath);
-        return !HasBump && restored > 1 && restored == members.Split(',').Length
-            ? ["--bump-time=" + _started.ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture)]
-            : [];
+        var hasAll = restored > 1 && restored == members.Split(',').Length;
+        return hasAll && BumpFlags().Length == 0 ? [TimeFlag(_started)] : [];
     }
+
+    private string[] BumpFlags()
+    {
+        if (BumpTime is { } time)
+        {
+            return [TimeFlag(time)];
+        }
+
+        return HasBump ? ["--bump-revision=" + BumpRevision.ToString(CultureInfo.InvariantCulture)] : [];
+    }
+
+    private static string TimeFlag(DateTime time) =>
+        "--bump-time=" + time.ToUniversalTime().ToString("s", CultureInfo.InvariantCulture) + "Z";
 
     private static IEnumerable<string> IdentityFlags(KvNode node) =>
         Kept.SelectMany(flag => Argument(node, flag) is { } value ? new[] { flag, value } : []);
@@ -269,12 +292,9 @@ public sealed class RestoreKvSnapshotCommand : NodeProgramCommandBase
             WriteVerbose($"{directory} is now {aside}.");
         }
 
-        string[] bump = HasBump
-            ? ["--bump-revision=" + BumpRevision.ToString(CultureInfo.InvariantCulture)]
-            : [];
         try
         {
-            string[] arguments = ["snapshot", "restore", .. selection, .. identity, .. bump];
+            string[] arguments = ["snapshot", "restore", .. selection, .. identity, .. BumpFlags()];
             WriteVerbose(string.Join(" ", arguments));
             var report = RunProgram($"Restoring {source} to {directory}", KvErrorId.RestoreFailed, arguments).Trim();
             aside = null;

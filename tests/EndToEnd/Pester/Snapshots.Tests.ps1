@@ -93,7 +93,11 @@ Describe 'A snapshot' {
             InitialCluster = 'a=http://127.0.0.1:23800', 'b=http://127.0.0.1:23801'
             Token = 't'
         }
-        Restore-KvSnapshot $TestDrive/one.db -DataDirectory $TestDrive/a.kv @member -Confirm:$false
+        { Restore-KvSnapshot $TestDrive/one.db -DataDirectory $TestDrive/a.kv @member -Confirm:$false } |
+            Should -Throw '*-BumpTime*'
+        $member.BumpTime = '2026-01-01T01:00:00Z'
+        Restore-KvSnapshot $TestDrive/one.db -DataDirectory $TestDrive/a.kv @member -Confirm:$false 6>&1 |
+            Should -BeLike '*revision 3600000000,*'
         Get-ChildItem $TestDrive/a.kv | Should -Not -BeNullOrEmpty
     }
 }

@@ -40,9 +40,6 @@ public sealed class ForceNewClusterTests
         node.Kill();
         await node.Start("--force-new-cluster").WhenReadyAsync();
         Assert.Equal("k\n2\n", await RunAsync(node, "get", "k"));
-
-        static Task<string> RunAsync(Node member, params string[] command) =>
-            KvCtl.RunAsync(["--endpoints", member.ClientUrl, .. command]);
     }
 
     [Fact]
@@ -61,7 +58,7 @@ public sealed class ForceNewClusterTests
 
         await DurabilityTests.AssertSame(cluster);
         using var client = new Client(survivor.ClientUrl);
-        var revision = await client.RevisionAsync();
+        var lost = await client.RevisionAsync();
         var id = await Membership.IdOfAsync(survivor.ClientUrl, survivor);
         foreach (var node in cluster.Nodes)
         {
@@ -70,6 +67,8 @@ public sealed class ForceNewClusterTests
 
         await survivor.Start("--force-new-cluster").WhenReadyAsync();
         Assert.Contains("continues with member", survivor.Process!.Log, StringComparison.Ordinal);
+        var revision = await client.RevisionAsync();
+        Assert.InRange(revision, lost + 1_000_000_000, long.MaxValue);
         await AssertAloneAsync();
 
         // Using the flag again changes nothing, and neither does a start without it.
@@ -104,6 +103,29 @@ public sealed class ForceNewClusterTests
     }
 
     [Fact]
+    [Trait("Tier", "ci")]
+    public async Task A_survivor_that_missed_a_write_does_not_use_its_revision_again()
+    {
+        using var cluster = await TestCluster.StartAsync(3);
+        var leader = await cluster.LeaderAsync();
+        var survivor = cluster.Nodes.First(node => node != leader);
+        await RunAsync(survivor, "put", "k", "kept", "--comment", "the reason");
+        survivor.Kill();
+        await RunAsync(leader, "put", "k", "lost");
+        using var old = new Client(leader.ClientUrl);
+        var lost = await old.RevisionAsync();
+        Array.ForEach(cluster.Nodes, node => node.Kill());
+
+        await survivor.Start("--force-new-cluster").WhenReadyAsync();
+
+        await RunAsync(survivor, "put", "k", "new");
+        using var client = new Client(survivor.ClientUrl);
+        Assert.InRange(await client.RevisionAsync(), lost + 1, long.MaxValue);
+        Assert.InRange((await client.HashAsync()).Compacted, lost + 1, long.MaxValue);
+        Assert.Contains("the reason", await RunAsync(survivor, "changes", "k"), StringComparison.Ordinal);
+    }
+
+    [Fact]
     [Trait("Tier", "interop")]
     public async Task A_learner_can_be_the_survivor()
     {
@@ -128,4 +150,7 @@ public sealed class ForceNewClusterTests
         Assert.Equal(1, await cluster.Nodes[0].Start("--force-new-cluster").WhenExitedAsync());
         Assert.Contains("--force-new-cluster requires", cluster.Nodes[0].Process!.Log.Split('\n')[^1], StringComparison.Ordinal);
     }
+
+    private static Task<string> RunAsync(Node member, params string[] command) =>
+        KvCtl.RunAsync(["--endpoints", member.ClientUrl, .. command]);
 }

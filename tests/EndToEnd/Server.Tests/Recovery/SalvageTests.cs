@@ -40,7 +40,8 @@ public sealed class SalvageTests : IDisposable
         // Clients that have seen the lost writes must not confuse them with new ones.
         using var watch = EtcdCtl.Open(server.Url, "watch", "k", "--prefix", $"--rev={Keys + 1}");
         Assert.Contains("compacted", await watch.StandardError.ReadLineAsync(), StringComparison.Ordinal);
-        Assert.Equal(revision + 1_000_000_000, await server.Client.RevisionAsync());
+        // The clock gives a revision above those of earlier recoveries.
+        Assert.InRange(await server.Client.RevisionAsync(), 2_000_000_000, long.MaxValue);
     }
 
     [Fact]
@@ -93,6 +94,8 @@ public sealed class SalvageTests : IDisposable
         await survivor.Start().WhenReadyAsync();
         await cluster.Nodes[1].Process!.WhenReadyAsync();
         Assert.Single(await Membership.ListAsync(survivor.ClientUrl));
+        using var client = new Client(survivor.ClientUrl);
+        Assert.InRange(await client.RevisionAsync(), 1_000_000_000, long.MaxValue);
         Assert.Equal("k\nv\n", await EtcdCtl.RunAsync(survivor.ClientUrl, "get", "k"));
         Assert.Equal(3, (await Membership.ListAsync(cluster.Nodes[1].ClientUrl)).Length);
         Assert.Equal("k\nv\n", await EtcdCtl.RunAsync(cluster.Nodes[1].ClientUrl, "get", "k"));

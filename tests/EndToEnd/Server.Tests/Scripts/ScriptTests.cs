@@ -158,6 +158,7 @@ public sealed class ScriptTests
         grep _etcd/registry config/core-03.user-data
         eval "$(documented docs/backups.md 'snapshot status')"
         cp backup.db store.db
+        NOW=$(date -u +%FT%TZ)
         eval "$(documented docs/from-etcd.md 'restore store.db')"
         ln -s /bin/true deploy.sh
         eval "$(documented docs/kvctl.md 'kvctl lock')"

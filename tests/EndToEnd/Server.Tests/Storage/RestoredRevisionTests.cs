@@ -19,7 +19,10 @@ public sealed class RestoredRevisionTests
 
         Assert.True(first > 1_000_000_000, $"{first}");
         Assert.True(await RestoreAsync() > first);
-        Assert.Equal(1_000_000_001, await RestoreAsync(Two));
+        var refused = await Command.TryAsync(
+            Tools.KvNode, "snapshot", "restore", file, $"--data-dir={cluster.Directory}/refused", Two);
+        Assert.Contains("add --bump-time", refused.Error, StringComparison.Ordinal);
+        Assert.Equal((1, false), (refused.ExitCode, Directory.Exists($"{cluster.Directory}/refused")));
         Assert.Equal(3_600_000_000, await RestoreAsync(Two, "--bump-time=2026-01-01T01:00:00Z"));
         Assert.Equal(6, await RestoreAsync("--bump-revision=5"));
         Assert.Equal(1, await RestoreAsync("--bump-revision=0"));

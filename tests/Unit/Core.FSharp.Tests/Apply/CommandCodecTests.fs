@@ -122,6 +122,7 @@ let commands: Command list =
         Command.FollowEtcd "3.5.16"
         Command.LeaveEtcd
         Command.EnableChanges
+        Command.RaiseRevision 32_000_000_000_000L
         Command.TokenEnd(EndedToken("u", "digest", 1_700_000_300L), 1_700_000_000L)
         Command.Change(
             ChangeRequest(

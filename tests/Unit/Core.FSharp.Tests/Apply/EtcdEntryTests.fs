@@ -93,6 +93,7 @@ let private isTheSame (command: Command) =
     | Command.Nothing
     | Command.LeaveEtcd
     | Command.EnableChanges
+    | Command.RaiseRevision _
     | Command.Change _ -> false
     | _ -> true
 

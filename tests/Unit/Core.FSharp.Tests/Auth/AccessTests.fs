@@ -204,6 +204,7 @@ let private unchecked = [
     "FollowEtcd"
     "LeaveEtcd"
     "EnableChanges"
+    "RaiseRevision"
 ]
 
 /// Applies a command to the secured state, as every member does.

@@ -405,6 +405,20 @@ let ``a member that has dropped the records of compacted revisions has the same 
     Assert.Equal(store.State.StateHash(), dropped.StateHash())
 
 [<Fact>]
+let ``a raised revision keeps the records, and never falls`` () =
+    let store = enabled ()
+    run store 1L Caller.Nobody (put "a")
+    store.Run(Command.RaiseRevision 1_000L)
+
+    for revision in [ 1_000L; Int64.MaxValue ] do
+        Assert.Equal(StoreError.Malformed, store.Fail(Command.RaiseRevision revision))
+
+    store.Compact 1_000L
+    run store 2L Caller.Nobody (put "a")
+    let restored = Snapshot.read (Snapshot.blocks store.State)
+    Assert.Equal<(int64 * string) list>([ 1_001L, "2"; 2L, "1" ], recordsOf restored "a" "")
+
+[<Fact>]
 let ``the history of a single key includes its version from before the compaction`` () =
     let store = enabled ()
 

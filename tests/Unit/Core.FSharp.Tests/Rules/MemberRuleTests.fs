@@ -92,6 +92,19 @@ let ``A forced start is ignored if the cluster works, or has grown since the las
         )
 
 [<Fact>]
+let ``A member may lack writes unless no other voters could have acknowledged any`` () =
+    for expected, members in
+        [
+            false, [ known 1 true false ]
+            false, [ known 1 true false; known 2 true true ]
+            false, [ known 1 true false; known 2 false false ]
+            true, [ known 1 true false; known 2 true false ]
+            true, [ known 1 true false; known 2 false false; known 3 false false ]
+            true, [ known 1 true true; known 2 false false ]
+        ] do
+        Assert.Equal(expected, MembershipRules.MayLackWrites(Array.ofList members, NodeId 1))
+
+[<Fact>]
 let ``A learner withholds confirmations near the highest commit index`` () =
     let after commit =
         int (MembershipRules.LeaderCommit(LogIndex 100, message (append 0 0 [] commit)))

@@ -3,6 +3,7 @@ using Kv.Core.Raft;
 using Kv.Node.Engine;
 using Kv.Node.Options;
 using Kv.Node.Platform;
+using Kv.Node.Storage;
 using Kv.Node.Tests.Storage.Snapshots;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.FSharp.Core;
@@ -34,9 +35,11 @@ public sealed class ForcedClusterTests : IDisposable
 
         using var forced = await OpenAsync(options with { ForceNewCluster = true });
 
-        Assert.Equal(12UL, forced.HardState.Commit);
+        Assert.Equal(14UL, forced.HardState.Commit);
         var state = StoreMachine.Apply(forced.State, forced.Entries, []);
-        Assert.Equal(11, state.Revision);
+        Assert.Equal(11, state.FindRow(11, 0).ModRevision);
+        Assert.InRange(state.Revision, RevisionBump.Fixed, long.MaxValue);
+        Assert.Equal(state.Revision, state.CompactRevision);
         Assert.Equal(forced.Identity.MemberId, Assert.Single(state.Members).Id);
     }
 

@@ -1,10 +1,10 @@
-namespace Kv.Node.Hosting.Commands;
+namespace Kv.Node.Storage;
 
-/// <summary>The default by which a restore raises the revision, so that no revision or fencing token
+/// <summary>The default by which a recovery raises the revision, so that no revision or fencing token
 /// repeats.</summary>
 internal static class RevisionBump
 {
-    /// <summary>More than a cluster writes between two snapshots.</summary>
+    /// <summary>For a clock that is behind: more than a cluster writes between two snapshots.</summary>
     public const long Fixed = 1_000_000_000;
 
     /// <summary>One second, in revisions.</summary>
@@ -16,10 +16,9 @@ internal static class RevisionBump
 
     /// <summary>A snapshot does not show how far an earlier restore has raised the revision, but the clock
     /// does: it counts microseconds, which no cluster outruns.</summary>
-    /// <param name="time">Null if the members have no time in common.</param>
-    public static long Of(long saved, DateTimeOffset? time)
+    public static long Of(long saved, DateTimeOffset time)
     {
-        var lead = ((time ?? Epoch) - Epoch).Ticks / TimeSpan.TicksPerMicrosecond - saved;
+        var lead = (time - Epoch).Ticks / TimeSpan.TicksPerMicrosecond - saved;
         return lead > LeadMin ? lead : Fixed;
     }
 }
