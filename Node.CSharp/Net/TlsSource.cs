@@ -102,6 +102,15 @@ internal sealed class TlsSource
         };
     }
 
+    /// <summary>Returns whether one of this port's own authorities has issued a server's certificate, and
+    /// the port's rules allow it. The caller compares the host name.</summary>
+    public bool Trusts(X509Certificate? certificate, X509Chain? chain) =>
+        Current is { Authorities: not null } material
+        && certificate is X509Certificate2 shown
+        && CertificateValidator.FindProblem(
+            shown, chain?.ChainPolicy.ExtraStore ?? [], CertificateValidator.ServerUsage, material,
+            _options) is null;
+
     private static TlsSource? Open(
         NodeOptions node, TlsOptions options, string prefix, string name, IEnumerable<Uri> urls, ILogger logger, TimeProvider? clock)
     {

@@ -115,6 +115,9 @@ internal sealed record MembershipResultDocument : IPeerDocument
         AddedId = result.AddedId,
     };
 
+    public static MembershipResultDocument Of(EtcdException error) =>
+        new() { Code = (int)error.Code, Error = error.Message };
+
     /// <summary>Makes a change and returns its result or its error; null if this is not the leader.</summary>
     public static async ValueTask<MembershipResultDocument?> OfAsync(Func<Task<MembershipResult?>> change)
     {
@@ -124,7 +127,7 @@ internal sealed record MembershipResultDocument : IPeerDocument
         }
         catch (EtcdException error)
         {
-            return new() { Code = (int)error.Code, Error = error.Message };
+            return Of(error);
         }
     }
 

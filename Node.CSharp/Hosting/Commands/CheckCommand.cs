@@ -18,7 +18,8 @@ internal static class CheckCommand
 
         Settings can also come from environment variables, as for kvnode itself. Neither the data
         directory nor other members are changed. The exit code is 0 if the node would start and
-        any --identity-file is valid, otherwise 1. Members that do not respond cause only a warning.
+        any --identity-file is valid, otherwise 1. Members that do not respond cause only a warning,
+        and so does a check that could not run.
 
         """;
 

@@ -51,7 +51,7 @@ internal enum CheckGrade
     [JsonStringEnumMemberName("ok")]
     Ok,
 
-    /// <summary>The node would start, but there is a problem.</summary>
+    /// <summary>The node would start, but there is a problem, or a check could not run.</summary>
     [JsonStringEnumMemberName("warning")]
     Warning,
 
@@ -66,6 +66,9 @@ internal sealed record CheckResult(CheckGrade Grade, string What, string Text)
 {
     /// <summary>The subject without its path or address, for programs.</summary>
     public string Topic => What.Split(' ')[0];
+
+    public static CheckResult NotChecked(string what, string reason) =>
+        new(CheckGrade.Warning, what, $"not checked: {reason}");
 }
 
 /// <summary>The output of <c>kvnode backup status -w json</c>.</summary>

@@ -118,6 +118,11 @@ internal sealed class DataCheck(NodeOptions options, CheckReport report)
             yield return $"{lost.Path} is {damage}, so some values are lost here";
         }
 
+        if (state is null)
+        {
+            yield return "the end of the log was not checked, because it needs a lost value";
+        }
+
         yield return QuotaCheck.FindShortage(options, member.Snapshot.State, member.Snapshots.FileBytes);
         yield return member.Snapshot.Damaged is [var first, ..] ? first.Message : null;
         if (member.Log.Repair is { BytesCut: var bytes })

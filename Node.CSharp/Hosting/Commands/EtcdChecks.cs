@@ -19,7 +19,12 @@ internal static class EtcdChecks
     /// <summary>For a reachable etcd member, adds its release and checks that this node can join it.</summary>
     public static CheckResult Release(CheckResult reachable, PeerVersions? versions, NodeOptions options)
     {
-        if (versions is not { Product: null })
+        if (versions is null)
+        {
+            return CheckResult.NotChecked(reachable.What, "it responds, but does not report its release");
+        }
+
+        if (versions.Product is not null)
         {
             return reachable;
         }
@@ -36,11 +41,19 @@ internal static class EtcdChecks
     }
 
     /// <summary>Compares this node's data with that of the etcd members, if it already runs in their cluster.</summary>
-    public static async IAsyncEnumerable<CheckResult> CompareAsync(NodeOptions options, HttpClient client)
+    /// <param name="hasEtcd">Whether an etcd member has responded.</param>
+    public static async IAsyncEnumerable<CheckResult> CompareAsync(
+        NodeOptions options, HttpClient client, bool hasEtcd)
     {
         var own = options.InitialAdvertisePeerUrls[0];
         if ((await AskAsync(client, own, 0)).Content is not { } present)
         {
+            if (hasEtcd)
+            {
+                yield return CheckResult.NotChecked(
+                    "comparison with etcd", "this node did not report its hash. Check again while it runs");
+            }
+
             yield break;
         }
 

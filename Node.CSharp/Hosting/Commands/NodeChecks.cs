@@ -31,6 +31,12 @@ internal static class NodeChecks
         report.ClientPortUsesClusterKey = options.ClientTls.UsesClusterKey;
         var tls = OpenTls(options, out var certificates);
         yield return certificates;
+        if (options.ClientTls is { AutoTls: true, HasCertificate: false }
+            || options.PeerTls is { AutoTls: true, HasCertificate: false })
+        {
+            yield return CheckResult.NotChecked("certificates of auto-tls", "only a start creates them");
+        }
+
         foreach (var risk in tls?.FindRisks(options) ?? [])
         {
             yield return new CheckResult(CheckGrade.Warning, "certificates", risk);
@@ -60,33 +66,48 @@ internal static class NodeChecks
         }
 
         report.FreeBytes = DiskSpace.Of(options.DataDir) is { Size: > 0 } disk ? disk.Free : null;
+        if (report.FreeBytes is null)
+        {
+            yield return CheckResult.NotChecked("free space", $"the size of {options.DataDir} is unknown");
+        }
+
         yield return await new DataCheck(options, report).RunAsync(tls, token);
         var isNew = report.HasData != true;
+        if (isNew && options.Discovery.IsConfigured)
+        {
+            yield return CheckResult.NotChecked("discovery", "only a start looks for the other members");
+        }
+
         if (tls is null)
         {
+            yield return CheckResult.NotChecked("members and quota", "correct the certificates first");
             yield break;
         }
 
         using var client = PeerHttp.CreateClient(new PeerOptions { MemberId = 0, ClusterId = 0, Tls = tls.Peers });
+        var hasEtcd = false;
         foreach (var member in options.InitialCluster.Where(member => member.Name != options.Name))
         {
             foreach (var url in member.PeerUrls)
             {
-                yield return await PeerAsync(options, member.Name, url, client, isNew && !options.JoinsExistingCluster, token);
+                var isFounder = isNew && !options.JoinsExistingCluster;
+                var (result, isEtcd) = await PeerAsync(options, member.Name, url, client, isFounder, token);
+                hasEtcd |= isEtcd;
+                yield return result;
             }
         }
 
         foreach (var url in options.Join.Except(options.InitialAdvertisePeerUrls))
         {
-            yield return await PeerAsync(options, HostList.Show(url), url, client, isNew, token);
+            yield return (await PeerAsync(options, HostList.Show(url), url, client, isNew, token)).Result;
         }
 
-        await foreach (var comparison in EtcdChecks.CompareAsync(options, client))
+        await foreach (var comparison in EtcdChecks.CompareAsync(options, client, hasEtcd))
         {
             yield return comparison;
         }
 
-        if (await QuotaCheck.RunAsync(options, client, tls.Clients) is { } quota)
+        if (await QuotaCheck.RunAsync(options, hasData: !isNew, client, tls) is { } quota)
         {
             yield return quota;
         }
@@ -144,9 +165,8 @@ internal static class NodeChecks
 
             report.BackupClusterId = owner == BackupOwner.None ? null : owner?.ClusterId;
             report.Backup = report.BackupClusterId is null ? "empty" : "found";
-            return new(CheckGrade.Ok, What, report.BackupClusterId is { } cluster
-                ? $"{options.ShownTo} has the backup of cluster {cluster}"
-                : $"{options.ShownTo} has no backup yet");
+            var content = report.BackupClusterId is { } id ? $"the backup of cluster {id}" : "no backup yet";
+            return new(CheckGrade.Ok, What, $"{options.ShownTo} has {content}; write access was not checked");
         }
         catch (FormatException problem)
         {
@@ -191,7 +211,7 @@ internal static class NodeChecks
         return new(CheckGrade.Ok, $"listen on {url.OriginalString}", "free");
     }
 
-    private static async Task<CheckResult> PeerAsync(
+    private static async Task<(CheckResult Result, bool IsEtcd)> PeerAsync(
         NodeOptions options, string name, Uri url, HttpClient client, bool isNew, CancellationToken token)
     {
         var what = $"member {name} at {url.OriginalString}";
@@ -205,24 +225,42 @@ internal static class NodeChecks
             var isWaiting = options.Joins && answer.StatusCode == HttpStatusCode.ServiceUnavailable;
             if (!answer.IsSuccessStatusCode && !isWaiting)
             {
-                return new(CheckGrade.Warning, what, $"answers {(int)answer.StatusCode}");
+                return (new(CheckGrade.Warning, what, $"answers {(int)answer.StatusCode}"), false);
             }
 
-            // The response was written between the two timestamps, and its header contains only whole seconds.
-            var theirs = answer.Headers.Date ?? asked;
-            var difference = theirs < asked ? asked - theirs : theirs > answered ? theirs - answered : TimeSpan.Zero;
-            CheckResult reachable = difference > ClockDifferenceMax + ClockDifferenceMax
-                ? new(CheckGrade.Warning, what, string.Create(
-                    CultureInfo.InvariantCulture, $"reachable, but the clocks differ by {difference.TotalSeconds:F0} s"))
-                : new(CheckGrade.Ok, what, "reachable, and the clocks agree");
-            return isWaiting ? reachable : EtcdChecks.Release(reachable, PeerDocuments.Read(await answer.Content.ReadAsByteArrayAsync(limit.Token), PeerJson.Default.PeerVersions), options);
+            var reachable = CompareClocks(what, asked, answer.Headers.Date, answered);
+            if (isWaiting)
+            {
+                return (reachable, false);
+            }
+
+            var body = await answer.Content.ReadAsByteArrayAsync(limit.Token);
+            var versions = PeerDocuments.Read(body, PeerJson.Default.PeerVersions);
+            return (EtcdChecks.Release(reachable, versions, options), versions is { Product: null });
         }
         catch (Exception problem) when (problem is HttpRequestException or IOException or OperationCanceledException or JsonException)
         {
             var reason = problem is OperationCanceledException ? "no answer" : PeerHttp.Describe(problem);
-            return new(
-                isNew ? CheckGrade.Ok : CheckGrade.Warning, what,
-                isNew ? $"not started yet ({reason})" : $"not reachable ({reason})");
+            return isNew
+                ? (new(CheckGrade.Ok, what, $"not started yet ({reason})"), false)
+                : (new(CheckGrade.Warning, what, $"not reachable ({reason})"), false);
         }
+    }
+
+    private static CheckResult CompareClocks(
+        string what, DateTimeOffset asked, DateTimeOffset? reported, DateTimeOffset answered)
+    {
+        if (reported is not { } theirs)
+        {
+            return new(CheckGrade.Warning, what, "reachable, but its clock was not checked: no time sent");
+        }
+
+        // The response was written between the two timestamps, and its header contains only whole seconds.
+        var difference = theirs < asked ? asked - theirs : theirs - answered;
+        return difference > ClockDifferenceMax + ClockDifferenceMax
+            ? new(CheckGrade.Warning, what, string.Create(
+                CultureInfo.InvariantCulture,
+                $"reachable, but the clocks differ by {difference.TotalSeconds:F0} s"))
+            : new(CheckGrade.Ok, what, "reachable, and the clocks agree");
     }
 }

@@ -21,6 +21,11 @@ internal static class EtcdPromotionErrors
             error.Message == EtcdErrors.MemberNotLearner.Message ? NotLearner : EtcdErrors.LearnerNotReady.Message),
     };
 
+    public static EtcdException UntrustedLeader(string url, string problem) => new(
+        StatusCode.FailedPrecondition,
+        $"etcdserver: cannot forward the promotion to the leader at {url}, because this member rejects the "
+        + $"leader's certificate ({problem}): send the request to that URL");
+
     /// <summary>Returns the error for the body of a response with status 412.</summary>
     public static EtcdException FromRefusal(string reason) =>
         reason == NotLearner ? EtcdErrors.MemberNotLearner

@@ -5,6 +5,7 @@ using Google.Protobuf;
 using Kv.Node.Engine;
 using Kv.Node.Engine.Membership;
 using Kv.Node.Engine.Requests;
+using Kv.Node.Net;
 using Kv.Node.Protocol;
 using Kv.Node.Protos;
 
@@ -62,16 +63,24 @@ internal sealed class EtcdQuestions(PeerOptions options) : IDisposable
     private async Task<PeerReply<T>> PromoteForUserAsync<T>(PeerAddress leader, MembershipRequestDocument change, CancellationToken token)
         where T : class
     {
+        EtcdException? distrust = null;
         foreach (var url in leader.ClientUrls)
         {
-            using var port = new EtcdClientPort(new Uri(url), options.ClientTls);
+            using var port = new EtcdClientPort(new Uri(url), new NodeTls(options.ClientTls, options.Tls));
             if (await MembershipResultDocument.OfAsync(() => port.PromoteAsync(change.Id, change.Token, token)) is { } result)
             {
                 return PeerReply<T>.Of(result);
             }
+
+            if (port.CertificateProblem is { } problem)
+            {
+                distrust = EtcdPromotionErrors.UntrustedLeader(url, problem);
+            }
         }
 
-        return new(PeerOutcome.Unreachable);
+        return distrust is null
+            ? new(PeerOutcome.Unreachable)
+            : PeerReply<T>.Of(MembershipResultDocument.Of(distrust));
     }
 
     private async Task<object?> RenewLeasesAsync(Uri url, ulong leader, long[] ids, CancellationToken token)

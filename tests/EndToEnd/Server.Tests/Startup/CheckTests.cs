@@ -47,6 +47,26 @@ public sealed class CheckTests : IDisposable
         Assert.Equal(["node.yml"], Directory.EnumerateFileSystemEntries(_directory).Select(Path.GetFileName));
     }
 
+    [Theory]
+    [InlineData("certificates of auto-tls", "--auto-tls")]
+    [InlineData("discovery", "--discovery=http://127.0.0.1:1/token")]
+    [InlineData("members and quota", "--cert-file=missing.pem", "--key-file=missing.key")]
+    [InlineData(
+        "quota", "--initial-cluster-state=existing", "--initial-cluster=default=PEER,n2=http://127.0.0.1:1")]
+    public async Task A_check_that_cannot_run_is_reported(string what, params string[] flags)
+    {
+        var ports = Ports.Free(2);
+        var (client, peer) = ($"http://127.0.0.1:{ports[0]}", $"http://127.0.0.1:{ports[1]}");
+
+        var check = await Command.TryAsync(Tools.KvNode, [
+            "check", "--data-dir", Path.Combine(_directory, "data"),
+            "--listen-client-urls", client, "--advertise-client-urls", client,
+            "--listen-peer-urls", peer, "--initial-advertise-peer-urls", peer,
+            .. flags.Select(flag => flag.Replace("PEER", peer, StringComparison.Ordinal))]);
+
+        Assert.Contains($"warning  {what}: not checked: ", check.Output, StringComparison.Ordinal);
+    }
+
     /// <summary>Without its capabilities, even root needs permission to write. It may still read, because kvnode can be in
     /// another user's home directory.</summary>
     [Theory]
