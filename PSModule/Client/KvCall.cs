@@ -26,6 +26,9 @@ internal sealed class KvCall(TimeSpan timeout, CancellationToken stop, Action<Kv
     /// <summary>The comment for the revisions that this call writes.</summary>
     public string? Comment { get; init; }
 
+    /// <inheritdoc cref="Call.DefaultComment"/>
+    public string? DefaultComment { get; init; }
+
     /// <inheritdoc cref="Call.Command"/>
     public CommandRevisions? Command { get; init; }
 
@@ -34,6 +37,7 @@ internal sealed class KvCall(TimeSpan timeout, CancellationToken stop, Action<Kv
         Timeout = call.Timeout,
         Observer = call,
         Comment = call.Comment,
+        DefaultComment = call.DefaultComment,
         Command = call.Command,
     };
 

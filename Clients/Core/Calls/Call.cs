@@ -12,8 +12,15 @@ internal readonly record struct Call(CancellationToken Stop)
     /// <summary>Whether the core makes the call for itself, so that it belongs to no trace.</summary>
     public bool IsBackground { get; init; }
 
-    /// <summary>The comment for the revision of a write.</summary>
+    /// <summary>The user's comment for the revision of a write. The write fails if the comment would be
+    /// lost.</summary>
     public string? Comment { get; init; }
+
+    /// <summary>Replaces a <see cref="Comment"/> that is null. No user has asked for it, so it may be
+    /// lost.</summary>
+    public string? DefaultComment { get; init; }
+
+    public bool HasComment => !string.IsNullOrEmpty(Comment);
 
     /// <summary>The command whose change a write continues; null if the write is a change of its
     /// own.</summary>

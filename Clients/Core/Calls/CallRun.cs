@@ -39,12 +39,20 @@ internal sealed class CallRun(ClusterClient client, CallPolicy policy, Call call
             using var linked = CancellationTokenSource.CreateLinkedTokenSource(call.Stop, moved);
             var limit = new Deadline(client.Runtime, Durations.Min(AttemptLimit(), _deadline.Left));
             Session? session = null;
+            var wasSent = false;
             AttemptException error;
             T result;
             Pool.BeginCall(member, policy.Bytes);
             try
             {
                 session = await PrepareAsync(member, limit, linked.Token).ConfigureAwait(false);
+                // The only repeatable writes are changes, which ChangeCall has already checked.
+                if (call.HasComment && !policy.IsRepeatable)
+                {
+                    await RequireCommentsAsync(member, session, limit, linked.Token).ConfigureAwait(false);
+                }
+
+                wasSent = true;
                 result = await send(member, AttemptOf(session, limit, linked.Token)).ConfigureAwait(false);
                 Pool.NoteSuccess(member, isChosen: policy.Member is null, client.ObserverOf(call));
                 if (policy.Member is null && result is Response response)
@@ -64,7 +72,8 @@ internal sealed class CallRun(ClusterClient client, CallPolicy policy, Call call
             }
 
             client.ThrowIfStopped(call.Stop);
-            await HandleAsync(member, session, error, moved.IsCancellationRequested).ConfigureAwait(false);
+            var outcome = new AttemptOutcome(error, wasSent, moved.IsCancellationRequested);
+            await HandleAsync(member, session, outcome).ConfigureAwait(false);
         }
     }
 
@@ -142,27 +151,39 @@ internal sealed class CallRun(ClusterClient client, CallPolicy policy, Call call
             : await member.Login.GetAsync(limit, stop).ConfigureAwait(false);
     }
 
+    private async Task RequireCommentsAsync(
+        Member member, Session session, Deadline limit, CancellationToken stop)
+    {
+        if (!await member.Comments.ExistsAsync(new(session, limit.Left, Facts.NeedsLeader, stop))
+            .ConfigureAwait(false))
+        {
+            throw Fail(FailureKind.Unsupported, RpcCode.Unimplemented, CommentSupport.Missing);
+        }
+    }
+
     private Attempt AttemptOf(Session session, Deadline limit, CancellationToken stop)
     {
         var resends = policy is { IsRepeatable: true, Member: null, Bytes: 0 } && Pool.IsSingle
             && !Options.IsMultiplexed;
         var delay = Durations.Min(policy.AttemptLimit ?? Durations.Forever, _deadline.Limit.Times(0.2));
         var isWrite = policy.IsWrite || !policy.IsRepeatable;
+        var comment = call.Comment ?? call.DefaultComment;
         return new(session, limit.Left, Facts.NeedsLeader, stop)
         {
             ResendAfter = resends ? Durations.Max(delay, ResendDelayMin) : null,
-            Comment = isWrite && call.Comment is { Length: > 0 } text ? Uri.EscapeDataString(text) : null,
+            Comment = isWrite && comment is { Length: > 0 } ? Uri.EscapeDataString(comment) : null,
             Link = isWrite ? CommandRevisions.HeaderOf(call) : null,
             Observer = call.IsBackground ? null : call.Observer,
         };
     }
 
-    private async Task HandleAsync(Member member, Session? session, AttemptException error, bool wasMoved)
+    private async Task HandleAsync(Member member, Session? session, AttemptOutcome outcome)
     {
-        var observer = client.ObserverOf(call);
+        var (error, observer) = (outcome.Error, client.ObserverOf(call));
         var isRedirect = client.Cluster.Follow(error, observer);
-        var outcome = new AttemptOutcome(error, WasSent: session is not null, wasMoved, isRedirect)
+        outcome = outcome with
         {
+            IsRedirect = isRedirect,
             IsLate = _deadline.Left < _deadline.Limit.Times(0.25),
         };
         (_state, var step) = CallRules.AfterAttempt(_state, Facts, outcome);

@@ -24,7 +24,8 @@ internal sealed class ChangeCall(ClusterClient client)
     /// <summary>Whether an error says that the cluster lacks the service. etcd's gateway reports an unknown
     /// path.</summary>
     public static bool IsUnsupported(Exception problem) =>
-        problem.IsRefusal(RpcCode.Unimplemented) || problem.IsRefusal(RpcCode.NotFound);
+        problem.IsRefusal(RpcCode.Unimplemented) || problem.IsRefusal(RpcCode.NotFound)
+        || problem is AttemptException { Code: RpcCode.Unimplemented or RpcCode.NotFound };
 
     /// <summary>Returns a response that has results only if a condition has failed.</summary>
     public async Task<TxnResponse> SendAsync(ApplyRequest request, Call call) =>
@@ -99,6 +100,11 @@ internal sealed class ChangeCall(ClusterClient client)
 
     private async Task<TxnResponse> SendTransactionAsync(ApplyRequest request, Call call)
     {
+        if (call.HasComment)
+        {
+            throw client.Fail(FailureKind.Unsupported, RpcCode.Unimplemented, CommentSupport.Missing);
+        }
+
         var transaction = request.Txn;
         if (request.CheckOnly)
         {

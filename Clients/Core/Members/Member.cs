@@ -21,6 +21,7 @@ internal sealed class Member : IDisposable
     public Member(ClusterClient client, string address)
     {
         (_client, Address, Login) = (client, address, new Login(client, this));
+        Comments = new(this);
         Link = client.Options.CreateLink(this);
     }
 
@@ -29,6 +30,8 @@ internal sealed class Member : IDisposable
     public IMemberLink Link { get; }
 
     public Login Login { get; }
+
+    public CommentSupport Comments { get; }
 
     public bool HasCalls => Volatile.Read(ref _calls) > 0;
 

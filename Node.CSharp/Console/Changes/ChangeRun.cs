@@ -23,7 +23,7 @@ internal sealed class ChangeRun : IDisposable
 
     public ChangeRun(LocalLink link, ChangeOrder order, CancellationToken stop)
     {
-        (_link, _order, _call) = (link, order, stop);
+        (_link, _order, _call) = (link, order, new Call(stop) { Comment = link.Comment });
         _client = link.NewClient();
         _writer = new(_client, maySplit: false);
     }

@@ -33,6 +33,9 @@ internal sealed class LocalLink(RpcCatalog rpcs, RpcGate gate, HttpContext conte
     /// <summary>False if the caller keeps only one page of its reads at a time.</summary>
     public bool LimitsReads { get; set; } = true;
 
+    /// <summary>The encoded comment of the console's request; null for none.</summary>
+    public string? Comment => context.Request.Headers[Attempt.CommentHeader];
+
     public TimeSpan Silence => TimeSpan.Zero;
 
     public async Task<T> CallAsync<T>(IRequest<T> request, Attempt attempt)

@@ -223,8 +223,16 @@ public abstract class KvConnectedCommandBase : KvCommandBase
         }
 
         revisions.IsEndless |= PipedItem is KvChange { Record: null };
-        return new(timeout, Stop) { Comment = writer.Comment, Command = revisions };
+        return new(timeout, Stop)
+        {
+            Comment = writer.Comment,
+            DefaultComment = DefaultComment,
+            Command = revisions,
+        };
     }
+
+    /// <inheritdoc cref="Call.DefaultComment"/>
+    private protected string? DefaultComment { get; set; }
 
     /// <inheritdoc cref="KvRow.IsLeftOut"/>
     private protected bool LeavesOut(object? item)

@@ -74,7 +74,7 @@ public sealed class UndoKvChangeCommand : ChangeCommandBase
                 $"The change was made in {undone.Origin}, so it cannot be undone in {Used}.");
         }
 
-        Comment ??= $"Undo revision {undone.Revision}";
+        DefaultComment = $"Undo revision {undone.Revision}";
         var change = PlanChange(new UndoIntent(undone.Revision, undone.Listed) { IsForced = Force });
         var target = $"the state before revision {undone.FirstRevision}";
         Apply(new(change, target, change.Differences.Count, PassThru));

@@ -51,6 +51,36 @@ public sealed class NetworkTests
     }
 
     [Fact]
+    [Trait("Tier", "interop")]
+    [Trait("Tier", "ci")]
+    public async Task A_comment_is_refused_before_the_grpc_proxy_of_etcd_can_drop_it()
+    {
+        const string Reason = "comment would be lost";
+        using var cluster = await TestCluster.StartAsync(1);
+        var address = $"127.0.0.1:{Ports.FreeOne()}";
+        using var proxy = ServerProcess.Start(
+            Tools.Etcd,
+            ["grpc-proxy", "start", $"--endpoints={cluster.Endpoints}", $"--listen-addr={address}"]);
+        using var kv = Patient.Client($"Endpoints={address}");
+        await kv.PutAsync("app/a", "1");
+        var before = (await kv.GetAsync("app/a"))!.ModRevision;
+
+        string[][] commands = [["put", "app/a", "2"], ["del", "app/a"], ["del", "--prefix", "app/"]];
+        foreach (var command in commands)
+        {
+            var result = await KvCtl.TryAsync([$"--endpoints={address}", .. command, "--comment=why"]);
+            Assert.Contains(Reason, result.Error);
+        }
+
+        var put = kv.Transaction().Put("app/a", "2").WithComment("why");
+        Assert.Contains(Reason, (await Assert.ThrowsAsync<KvException>(() => put.CommitAsync())).Message);
+        var sync = kv.SyncPrefixAsync(
+            "app/", new Dictionary<string, KvValue> { ["a"] = "2" }, new() { Comment = "why" });
+        Assert.Contains(Reason, (await Assert.ThrowsAsync<KvException>(() => sync)).Message);
+        Assert.Equal(before, (await kv.GetAsync("app/a"))!.ModRevision);
+    }
+
+    [Fact]
     [Trait("Needs", "linux")]
     public async Task Kvctl_uses_the_proxy_if_it_cannot_connect_directly()
     {

@@ -67,9 +67,24 @@ public abstract class RealEtcdTests : IAsyncLifetime, IDisposable
         Assert.Equal(KvErrorId.RequestTooLarge, _shell.Run("Rename-KvKey many/ new/ -Prefix").ErrorId);
         Assert.Equal(0L, _shell.Run("Get-KvKey new/ -Prefix -CountOnly").Single<long>());
 
-        _shell.Run("Rename-KvKey many/ new/ -Prefix -NonAtomic -Comment ignored").WithoutErrors();
+        _shell.Run("Rename-KvKey many/ new/ -Prefix -NonAtomic").WithoutErrors();
         Assert.Equal(200L, _shell.Run("Get-KvKey new/ -Prefix -CountOnly").Single<long>());
         Assert.Contains("needs Kv", _shell.Run("Get-KvChange new/").Errors[0].ToString());
+    }
+
+    [Theory]
+    [InlineData("Set-KvKey noted/b 1")]
+    [InlineData("Remove-KvKey noted/a")]
+    [InlineData("Rename-KvKey noted/ noted2/ -Prefix")]
+    [InlineData("Rename-KvKey noted/ noted2/ -Prefix -WhatIf")]
+    public void A_comment_is_refused_before_the_write(string command)
+    {
+        _shell.Run("Set-KvKey noted/a 1").WithoutErrors();
+
+        var error = _shell.Run($"try {{ {command} -Comment why }} catch {{ \"$_\" }}").Single<string>();
+
+        Assert.Contains("comment would be lost", error);
+        Assert.Equal("noted/a", _shell.Run("(Get-KvKey noted -Prefix).Key").Single<string>());
     }
 
     [Fact]
