@@ -1,23 +1,34 @@
 namespace Kv.ClientSimulation;
 
 /// <summary>Checks that a write is applied at most once in all clusters together, and that its reported
-/// outcome is true. Each write has its own value.</summary>
+/// outcome is true. A put is recognized by its value, and a delete by the object of its request.</summary>
 internal sealed class WriteLedger(World world)
 {
-    private readonly Dictionary<string, Write> _writes = [];
+    private readonly Dictionary<string, Write> _puts = [];
+    private readonly Dictionary<IWrite, Write> _deletes = new(ReferenceEqualityComparer.Instance);
 
     /// <param name="guard">The claim that must hold its lock when the write is applied.</param>
     public PutRequest NewPut(byte[] key, Claim? guard = null)
     {
-        var value = $"w{_writes.Count}";
-        _writes[value] = new(guard);
+        var value = $"w{_puts.Count}";
+        _puts[value] = new(value, guard);
         return new() { Key = key, Value = value.Bytes() };
     }
 
-    /// <summary>Runs the call that sends a write, and records what it reports.</summary>
-    public async Task TrackAsync(PutRequest put, Func<Task> send)
+    /// <inheritdoc cref="NewPut"/>
+    public DeleteRangeRequest NewDelete(byte[] key, Claim guard)
     {
-        var write = _writes[put.Value.Text()];
+        var delete = new DeleteRangeRequest { Key = key };
+        _deletes[delete] = new($"the delete of {key.Text()}", guard);
+        return delete;
+    }
+
+    public Task TrackAsync(PutRequest put, Func<Task> send) => TrackAsync([put], send);
+
+    /// <summary>Runs the call that sends some writes, and records what it reports.</summary>
+    public async Task TrackAsync(IWrite[] requests, Func<Task> send)
+    {
+        var writes = Array.ConvertAll(requests, request => Find(request)!);
         try
         {
             await send();
@@ -25,20 +36,24 @@ internal sealed class WriteLedger(World world)
         catch (Exception problem)
             when (problem.AsFailure() is { Kind: not FailureKind.OutcomeUnknown } failure)
         {
-            write.Denial = failure.Kind;
-            Check(put, write);
+            foreach (var write in writes)
+            {
+                write.Denial = failure.Kind;
+                Check(write);
+            }
+
             throw;
         }
 
-        if (write.Applications == 0)
+        if (Array.Find(writes, write => write.Applications == 0) is { } missing)
         {
-            world.Loop.Fail("write-outcome", $"{put.Value.Text()} has succeeded, but was not applied");
+            world.Loop.Fail("write-outcome", $"{missing.Name} has succeeded, but was not applied");
         }
     }
 
-    public void NoteApplied(PutRequest put, Cluster cluster)
+    public void NoteApplied(IWrite request, Cluster cluster)
     {
-        if (!_writes.TryGetValue(put.Value.Text(), out var write))
+        if (Find(request) is not { } write)
         {
             return;
         }
@@ -49,24 +64,30 @@ internal sealed class WriteLedger(World world)
             world.Holders.CheckGuardedWrite(claim, cluster);
         }
 
-        Check(put, write);
+        Check(write);
     }
 
-    private void Check(PutRequest put, Write write)
+    private Write? Find(IWrite request) => request is PutRequest put
+        ? _puts.GetValueOrDefault(put.Value.Text())
+        : _deletes.GetValueOrDefault(request);
+
+    private void Check(Write write)
     {
         if (write.Applications > 1)
         {
-            world.Loop.Fail("write-once", $"{put.Value.Text()} was applied twice");
+            world.Loop.Fail("write-once", $"{write.Name} was applied twice");
         }
 
         if (write is { Applications: > 0, Denial: { } kind })
         {
-            world.Loop.Fail("write-outcome", $"{put.Value.Text()} was applied, but was reported as {kind}");
+            world.Loop.Fail("write-outcome", $"{write.Name} was applied, but was reported as {kind}");
         }
     }
 
-    private sealed class Write(Claim? guard)
+    private sealed class Write(string name, Claim? guard)
     {
+        public string Name => name;
+
         public Claim? Guard => guard;
 
         public int Applications { get; set; }

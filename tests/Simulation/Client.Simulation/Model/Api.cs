@@ -37,7 +37,7 @@ internal sealed class Api(World world)
         }
 
         var cluster = server.Cluster;
-        var transaction = new Transaction(cluster, put => world.Writes.NoteApplied(put, cluster));
+        var transaction = new Transaction(cluster, write => world.Writes.NoteApplied(write, cluster));
         var response = (world.Tasks?.Distort(request) ?? request) switch
         {
             RangeRequest range => Limit(transaction.Range(range)),

@@ -1,7 +1,7 @@
 namespace Kv.ClientSimulation;
 
 /// <summary>Runs the reads and writes of one request. The caller commits them.</summary>
-internal sealed class Transaction(Cluster cluster, Action<PutRequest> beforePut)
+internal sealed class Transaction(Cluster cluster, Action<IWrite> beforeWrite)
 {
     private Store Store => cluster.Store;
 
@@ -44,7 +44,7 @@ internal sealed class Transaction(Cluster cluster, Action<PutRequest> beforePut)
             throw RefusalException.NoLease;
         }
 
-        beforePut(request);
+        beforeWrite(request);
         var lease = request.IgnoreLease ? Store.Get(request.Key)?.Lease ?? 0 : request.Lease;
         Store.Put(request.Key, request.Value, lease);
         return new();
@@ -52,6 +52,7 @@ internal sealed class Transaction(Cluster cluster, Action<PutRequest> beforePut)
 
     public DeleteRangeResponse Delete(DeleteRangeRequest request)
     {
+        beforeWrite(request);
         var rows = Store.Read(new(request.Key, request.RangeEnd));
         rows.ForEach(row => Store.Delete(row.Key));
         return new() { Deleted = rows.Count };

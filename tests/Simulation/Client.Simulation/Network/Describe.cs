@@ -8,7 +8,7 @@ internal static class Describe
         RangeRequest range => $"range {range.Key.Text().TrimEnd('\0')} at {range.Revision}",
         PutRequest put => $"put {put.Key.Text()} = {put.Value.Text()} with lease {put.Lease:x}",
         DeleteRangeRequest delete => $"delete {delete.Key.Text()}",
-        TxnRequest txn => $"txn [{string.Join(", ", txn.Success.Select(Operation))}]",
+        TxnRequest txn => $"txn {Branch(txn.Success)} else {Branch(txn.Failure)}",
         ApplyRequest change => $"apply {Request(change.Txn)}",
         WatchCreateRequest watch => $"watch {watch.Key.Text().TrimEnd('\0')} from {watch.StartRevision}",
         LeaseRequest lease => $"{lease.GetType().Name} {lease.Id:x}",
@@ -33,6 +33,8 @@ internal static class Describe
 
     public static string Rows(IEnumerable<KeyValue> rows) =>
         $"[{string.Join(", ", rows.Select(row => $"{row.Key.Text()}@{row.ModRevision}"))}]";
+
+    private static string Branch(RequestOp[] all) => $"[{string.Join(", ", all.Select(Operation))}]";
 
     private static string Operation(RequestOp one) =>
         Request(one.Range ?? one.Put ?? one.DeleteRange ?? (object?)one.Txn);

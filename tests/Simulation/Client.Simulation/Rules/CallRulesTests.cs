@@ -1,6 +1,6 @@
-using Kv.Node.Net;
 using Xunit;
 using static Kv.Client.Core.CallStep;
+using static Kv.ClientSimulation.FailedAttempts;
 
 namespace Kv.ClientSimulation;
 
@@ -8,26 +8,6 @@ public sealed class CallRulesTests
 {
     private static readonly CallFacts Read = new(IsRepeatable: true, Links: 3) { CanLogIn = true };
     private static readonly CallFacts Write = Read with { IsRepeatable = false };
-
-    private static readonly Dictionary<string, AttemptException> Errors = new()
-    {
-        ["not sent"] = new(AttemptFault.NotSent, RpcCode.Unavailable, "m", ""),
-        ["no response"] = AttemptException.StreamEnded("m"),
-        ["slow"] = new(AttemptFault.NoResponse, RpcCode.DeadlineExceeded, "m", "") { IsSlow = true },
-        ["no ticket"] = new(AttemptFault.NoCredentials, RpcCode.Unavailable, "m", ""),
-        ["bad password"] = new(AttemptFault.BadCredentials, RpcCode.InvalidArgument, "m", ""),
-        ["no leader"] = RefusalException.NoLeader.At("m"),
-        ["timed out"] = RefusalException.TimedOut.At("m"),
-        ["old token"] = RefusalException.InvalidToken.At("m"),
-        ["disk full"] = RefusalException.DiskFull.At("m"),
-        ["overloaded"] = RefusalException.Overloaded.At("m"),
-        ["too large"] = RefusalException.TooLarge.At("m"),
-        ["no lease"] = RefusalException.NoLease.At("m"),
-        ["unknown"] = Refusal(RpcCode.Unknown, "unexpected"),
-        ["signed out"] = Refusal(RpcCode.Unauthenticated, "auth: the user has signed out"),
-        ["learner"] = Refusal(RpcCode.Unavailable, "etcdserver: rpc not supported for learner"),
-        ["other cluster"] = Refusal(RpcCode.FailedPrecondition, ExpectedCluster.Refusal(2, 1, false)),
-    };
 
     [Theory]
     [InlineData("not sent", RepeatAtOtherMember, RepeatAtOtherMember)]
@@ -126,11 +106,6 @@ public sealed class CallRulesTests
     [InlineData(50, 200)]
     public void The_pause_grows_from_the_second_failure_to_the_tenth(int failures, double milliseconds) =>
         Assert.Equal(milliseconds, CallRules.PauseOf(new() { Failures = failures }, 20).TotalMilliseconds);
-
-    private static AttemptException Refusal(RpcCode code, string text) =>
-        new(AttemptFault.Refused, code, "m", text);
-
-    private static AttemptOutcome Sent(string error) => new(Errors[error], WasSent: true);
 
     private static CallStep StepOf(CallFacts call, AttemptOutcome outcome) =>
         CallRules.AfterAttempt(default, call, outcome).Step;
