@@ -19,6 +19,10 @@ public enum SimulatorKind
     /// <summary>The client core and a model of a cluster.</summary>
     Clients,
 
+    /// <summary>A unit test of the core, for code that no simulator checks. The rule is the test's
+    /// name.</summary>
+    Unit,
+
     /// <summary>Only the exhaustive checker must find the bug.</summary>
     None,
 }

@@ -8,7 +8,7 @@ public static class ScratchCopy
     private static readonly string[] Projects =
     [
         "Clients/Client.CSharp", "Clients/Core", "Common", "Core.FSharp", "Node.CSharp", "tests/Simulation",
-        "tests/Support/Node.Doubles",
+        "tests/Support/Node.Doubles", "tests/Unit/Core.FSharp.Tests",
     ];
 
     private static readonly string[] RootFiles = ["Directory.Build.props", "Directory.Packages.props", "THIRD-PARTY-NOTICES.txt", "tests/Directory.Build.props"];
