@@ -77,10 +77,11 @@ internal sealed class Suites(IReadOnlyList<Tier> chosen)
         ("chart", Computing, new("images", $"{Chart}/make-images.sh") { Queue = "programs" }),
         ("windows", Computing, new("windows-programs", $"{Wine}/build.sh") { Queue = "programs" }),
         ("mutants", Computing, new("planted-bugs", "tests/Simulation/Mutants/build.sh")),
-        ("mutants", Computing, Mutants("Node.Simulation")),
-        ("mutants", Computing, Mutants("Core.Simulation")),
-        ("mutants", Computing, Mutants("Core.Exhaustive")),
-        ("mutants", Computing, Mutants("Client.Simulation")),
+        ("mutants", Computing, Mutants("Simulation/Node.Simulation")),
+        ("mutants", Computing, Mutants("Simulation/Core.Simulation")),
+        ("mutants", Computing, Mutants("Simulation/Core.Exhaustive")),
+        ("mutants", Computing, Mutants("Simulation/Client.Simulation")),
+        ("mutants", Computing, Mutants("Unit/Core.FSharp.Tests")),
         Computed("standard extended long", "Unit/Node.CSharp.Tests"),
         Computed("standard extended long", "Simulation/Node.Simulation"),
         Computed("standard extended long", "Simulation/Client.Simulation"),
@@ -118,6 +119,8 @@ internal sealed class Suites(IReadOnlyList<Tier> chosen)
         Live("interop", "Differential"),
         Live("standard extended interop", "Client.Tests"),
         ("oldest-shell", Clusters, InShell("Pester-7.2-short", "pwsh72", MainSpecs)),
+        ("short-native", Clusters,
+            Xunit("tests/EndToEnd/Server.Tests", "-short", "Build=native") with { Variables = NativeNode }),
         ("system remoting", Clusters, OnMachines("Remoting-short", "Install")),
         ("native", Clusters, OnMachines("Remoting-builds", "Builds")),
 
@@ -156,7 +159,8 @@ internal sealed class Suites(IReadOnlyList<Tier> chosen)
         "--logger", $"trx;LogFileName={Job.ReportFile}", "--logger", "console;verbosity=minimal", "--", .. settings,
     ]);
 
-    private static Job Mutants(string project) => Xunit($"artifacts/mutants/tests/Simulation/{project}", "-mutants", "Tier=mutants") with { Queue = "planted-bugs" };
+    private static Job Mutants(string path) =>
+        Xunit($"artifacts/mutants/tests/{path}", "-mutants", "Tier=mutants") with { Queue = "planted-bugs" };
 
     private static Job UnderWine(string folder, params string[] more) =>
         new($"{Path.GetFileName(folder)}-wine", [$"{Wine}/run.sh", Job.ReportFile, $"tests/{folder}", .. more]) { IsRoot = true };
@@ -206,7 +210,7 @@ internal sealed class Suites(IReadOnlyList<Tier> chosen)
         "product" => chosen.Any(tier => tier.Name != "mutants"),
         "solution" => chosen.Any(tier => tier.Name is not ("standard" or "shells" or "mutants")),
         "strict" => Has("standard") && Environment.GetEnvironmentVariable("STRICT_BUILD") == "1",
-        "native-build" => Has("native") || (Has("chart") && !HasGivenNode),
+        "native-build" => Has("native") || Has("short-native") || (Has("chart") && !HasGivenNode),
         // The main cases of --ci have no browser.
         "browser-domain" => chosen.Contains(Tier.Named("domain")[0]),
         "on-windows" => Has("extended") && OperatingSystem.IsWindows(),

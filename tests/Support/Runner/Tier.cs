@@ -37,17 +37,21 @@ internal sealed record Tier(string Name, int Minutes, string Purpose, string Pro
         new("native", 35, "all end-to-end suites with the native build",
             "conda etcd compiler clients system machines domain"),
         new("windows", 15, "tests of the Windows build under Wine", "wine"),
-        new("mutants", 10, "planted bugs, which the simulators must find"),
+        new("mutants", 10, "planted bugs, which the tests must find"),
     ];
 
     /// <summary>The part of the tier shells that --ci runs.</summary>
     private static readonly Tier OldestShell =
         new("oldest-shell", 1, "the main specs in PowerShell 7.2", "pwsh72");
 
+    /// <summary>The part of the tier native that --ci runs.</summary>
+    private static readonly Tier ShortNative =
+        new("short-native", 3, "one cluster of the native build", "compiler");
+
     /// <summary>The list for --help.</summary>
     public static string Usage =>
         string.Concat(All.Select(tier => $"  --{tier.Name,-10}{tier.Purpose}\n"))
-        + "  --ci        extended, and the main cases of faults, interop, system, domain and shells\n"
+        + "  --ci        extended, and the main cases of faults, interop, system, domain, shells and native\n"
         + "  --all       all tiers";
 
     /// <summary>Returns the tiers that an argument stands for; none if it is unknown.</summary>
@@ -58,7 +62,7 @@ internal sealed record Tier(string Name, int Minutes, string Purpose, string Pro
         "ci" =>
         [
             .. Named("extended"), MainCasesOf("faults"), MainCasesOf("interop"), MainCasesOf("system"),
-            MainCasesOf("domain"), OldestShell,
+            MainCasesOf("domain"), OldestShell, ShortNative,
         ],
         _ => Array.FindAll(All, tier => tier.Name == name),
     };
