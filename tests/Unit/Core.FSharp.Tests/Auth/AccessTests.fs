@@ -19,6 +19,9 @@ let private ownLease, readLease, writeLease = 1L, 2L, 3L
 /// The leases with several keys, of which anna may not use the middle, the last, and the first one.
 let private gapLease, lastLease, firstLease = 4L, 5L, 6L
 
+/// The lease whose last key is the first one after an interval that anna may write.
+let private edgeLease = 7L
+
 /// Anna may read and write [a, b), [e, f) and [y, z), only read [b, c), and only write [c, d) and [f, g).
 let private secured: StoreState =
     let store = TestStore()
@@ -32,6 +35,7 @@ let private secured: StoreState =
             gapLease, [ "a4"; "m4"; "y4" ]
             lastLease, [ "a5"; "z5" ]
             firstLease, [ "m6"; "y6" ]
+            edgeLease, [ "a7"; "b" ]
         ] do
         Assert.Equal(StoreError.None, store.Do(Command.LeaseGrant(lease, 60L)).Error)
 
@@ -159,6 +163,7 @@ let private etcdCases: Case<Command> list = [
             "the first key", ownLease, firstLease
             "the middle key", ownLease, gapLease
             "the last key", ownLease, lastLease
+            "the key at the end of a permission", ownLease, edgeLease
         ]
 ]
 
