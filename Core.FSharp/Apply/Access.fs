@@ -8,6 +8,7 @@ open Kv.Core
 open Kv.Core.Mvcc
 open Kv.Core.Auth
 open Kv.Core.Changes
+open Kv.Core.Secrets
 
 [<RequireQualifiedAccess>]
 module internal Access =
@@ -148,6 +149,11 @@ module internal Access =
             | Command.LeaseGrant _ -> auth.CheckUser caller
             | Command.LeaseRevoke id ->
                 auth.CheckUser caller |> andThen (fun () -> leaseWrite auth leases caller id)
+            | Command.Secret(SecretChange.Add(keys, _)) ->
+                firstOf keys (fun key -> auth.CheckWrite(caller, key, nothing))
+            | Command.Secret(SecretChange.Clear(key, rangeEnd)) ->
+                auth.CheckWrite(caller, key, rangeEnd)
+            | Command.Secret(SecretChange.UseKey _ | SecretChange.Encrypt _)
             | Command.Compact _
             | Command.MemberAdd _
             | Command.MemberRemove _

@@ -8,6 +8,7 @@ open Kv.Core.Mvcc
 open Kv.Core.V2
 open Kv.Core.Auth
 open Kv.Core.Changes
+open Kv.Core.Secrets
 
 /// A cluster member in the replicated state.
 [<Sealed; AllowNullLiteral>]
@@ -81,3 +82,5 @@ type Command =
     | RaiseRevision of Revision: Revision
     /// A user has signed out. `Now` is the proposer's clock in seconds since 1970. Needs `EnableChanges`.
     | TokenEnd of Token: EndedToken * Now: int64
+    /// Needs `EnableChanges`.
+    | Secret of Change: SecretChange

@@ -10,6 +10,7 @@ open Kv.Core.Mvcc
 open Kv.Core.V2
 open Kv.Core.Auth
 open Kv.Core.Changes
+open Kv.Core.Secrets
 
 /// The first byte after the request id. Never reuse a number.
 [<RequireQualifiedAccess>]
@@ -73,6 +74,9 @@ module internal CommandTag =
 
     [<Literal>]
     let RaiseRevision = 29uy
+
+    [<Literal>]
+    let Secret = 30uy
 
     [<Literal>]
     let V2Write = 40uy
@@ -230,6 +234,9 @@ module private CommandFields =
         | Command.Change request ->
             writer.Byte CommandTag.Change
             ChangeCodec.write writer request
+        | Command.Secret change ->
+            writer.Byte CommandTag.Secret
+            SecretCodec.write writer change
 
     let private readCheckpoint (reader: byref<FieldReader>) : Command =
         let count = reader.Count 2
@@ -315,6 +322,7 @@ module private CommandFields =
         | CommandTag.LeaveEtcd -> Command.LeaveEtcd
         | CommandTag.EnableChanges -> Command.EnableChanges
         | CommandTag.Change -> Command.Change(ChangeCodec.read &reader)
+        | CommandTag.Secret -> Command.Secret(SecretCodec.read &reader)
         | _ ->
             reader.Fail()
             Unchecked.defaultof<Command>
@@ -377,6 +385,7 @@ type CommandCodec private () =
         | Command.Auth _
         | Command.TokenIssue _
         | Command.TokenEnd _
+        | Command.Secret _
         | Command.Nothing
         | Command.FollowEtcd _
         | Command.LeaveEtcd
@@ -464,8 +473,16 @@ type CommandCodec private () =
         | CommandTag.Put
         | CommandTag.DeleteRange
         | CommandTag.Txn
-        | CommandTag.Change -> false
+        | CommandTag.Change
+        | CommandTag.Secret -> false
         | _ -> true
+
+    /// The data key that a member needs before it stores these bytes; 0 for none.
+    static member NeededKey(bytes: ReadOnlyMemory<byte>) : uint64 =
+        if tagOf bytes = CommandTag.Secret && bytes.Length >= IdTagBytes + 8 then
+            BinaryPrimitives.ReadUInt64LittleEndian(bytes.Span.Slice IdTagBytes)
+        else
+            0UL
 
     /// The member whose name and client URLs these bytes publish; 0 if they publish none.
     static member PublishedMember(bytes: ReadOnlyMemory<byte>) : NodeId =

@@ -378,6 +378,7 @@ module internal EtcdRequest =
         | Command.LeaveEtcd
         | Command.EnableChanges
         | Command.TokenEnd _
+        | Command.Secret _
         | Command.Change _ -> ValueNone
 
     let private write requestId (command: Command) (caller: Caller) : byte[] voption =

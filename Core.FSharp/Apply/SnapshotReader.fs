@@ -10,6 +10,7 @@ open Kv.Core.Mvcc
 open Kv.Core.V2
 open Kv.Core.Auth
 open Kv.Core.Changes
+open Kv.Core.Secrets
 
 /// A value in a snapshot that needs a place in one of the host's files.
 [<Struct; NoEquality; NoComparison; RequireQualifiedAccess>]
@@ -166,6 +167,7 @@ type SnapshotReader(largeBytes: int, known: StoreState, earlier: PartialSnapshot
             HasChanges = false
             Records = RevisionRecords.empty
             ChangeIds = ChangeIds.empty
+            Secrets = SecretTable.empty
         }
 
     let readLeases (reader: byref<FieldReader>) =

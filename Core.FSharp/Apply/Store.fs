@@ -9,6 +9,7 @@ open Kv.Core.Mvcc
 open Kv.Core.V2
 open Kv.Core.Auth
 open Kv.Core.Changes
+open Kv.Core.Secrets
 
 /// The result of applying one entry.
 [<Sealed; AllowNullLiteral>]
@@ -27,7 +28,7 @@ type StoreState internal (data: StoreData) =
     let leaseBytes = Leases.Bytes * int64 data.Leases.Weight
 
     let otherBytes =
-        leaseBytes + data.V2.Bytes + data.Auth.Bytes + data.Records.CommentBytes
+        leaseBytes + data.V2.Bytes + data.Auth.Bytes + data.Records.CommentBytes + data.Secrets.Bytes
 
     member internal _.Data = data
 
@@ -71,6 +72,7 @@ type StoreState internal (data: StoreData) =
             data with
                 ClusterId = clusterId
                 Configuration = fresh.Configuration
+                Secrets = SecretRules.afterCompaction space.View data.Secrets
                 Space = space.Seal()
                 Records =
                     if skipped > 0L then
@@ -110,7 +112,7 @@ type StoreState internal (data: StoreData) =
     /// The size of the leases, without their keys.
     member _.LeaseBytes: int64 = leaseBytes
 
-    /// The size that counts toward the quota: the rows, comments, leases, the v2 tree, and the users and roles.
+    /// The size that counts toward the quota: rows, comments, secrets, leases, the v2 tree, users and roles.
     member _.SizeBytes: int64 = space.SizeBytes + otherBytes
 
     /// The memory that everything in `SizeBytes` needs. Rows keep values of 1 KiB and more in files.
@@ -190,7 +192,7 @@ type StoreState internal (data: StoreData) =
     member _.ListChanges(request: ListRequest) : ChangePage =
         ChangeList.read space data.Records request
 
-    /// The records and change ids, for a file in etcd's format; see `StateImport.AddChanges`.
+    /// The records, change ids and secrets, for a file in etcd's format; see `StateImport.AddChanges`.
     member _.ChangeBlocks: byte[] seq =
         seq {
             let blocks = data.WriteChanges SnapshotFormat.BlockBytes
@@ -300,6 +302,22 @@ type StoreState internal (data: StoreData) =
     /// The permission error if the caller ran the command now.
     member _.Check(caller: Caller, command: Command) : StoreError =
         Access.check data.Auth data.Leases caller command
+
+    member _.Secrets: SecretState = SecretState data.Secrets
+
+    /// False if the command cannot fail `CheckSecrets`. Takes almost no time in a store without secrets.
+    member _.TouchesSecrets(command: Command) : bool = SecretRules.touches data.Secrets command
+
+    /// The error of a put that breaks the rules for secrets, with the key of that put.
+    member _.CheckSecrets(caller: Caller, command: Command) : struct (StoreError * ReadOnlyMemory<byte>) =
+        SecretRules.check data.Auth data.Secrets (KeyspaceView space) caller command
+
+    /// This state for a restore that lacks these data keys. The secrets that need them have no value.
+    member _.WithoutDataKeys(dataKeys: uint64[]) : StoreState =
+        StoreState {
+            data with
+                Secrets = SecretTable.without dataKeys data.Secrets
+        }
 
     /// Renewing a lease requires write permission for all its keys.
     member _.CheckLeaseRenewal(caller: Caller, id: LeaseId) : StoreError =

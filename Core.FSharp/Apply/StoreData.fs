@@ -7,6 +7,7 @@ open Kv.Core.Mvcc
 open Kv.Core.V2
 open Kv.Core.Auth
 open Kv.Core.Changes
+open Kv.Core.Secrets
 
 [<NoEquality; NoComparison>]
 type internal StoreData = {
@@ -25,9 +26,10 @@ type internal StoreData = {
     HasChanges: bool
     Records: RevisionRecords
     ChangeIds: ChangeIds
+    Secrets: SecretTable
 } with
 
-    /// This state with the records and ids that a reader has collected; null for none.
+    /// This state with the records, ids and secrets that a reader has collected; null for none.
     member this.WithChanges(blocks: ChangeBlockReader) : StoreData =
         if isNull blocks then
             this
@@ -44,12 +46,13 @@ type internal StoreData = {
                         else
                             RecordSweep.finish this.Space records
                     ChangeIds = blocks.Ids
+                    Secrets = blocks.Secrets
             }
 
-    /// The records and ids as blocks.
+    /// The records, ids and secrets as blocks.
     member this.WriteChanges(blockBytes: int) : ChangeBlockWriter =
         let records = RecordSweep.finish this.Space this.Records
-        ChangeBlockWriter(records, this.ChangeIds, this.Space.Revision, blockBytes)
+        ChangeBlockWriter(records, this.ChangeIds, this.Secrets, this.Space.Revision, blockBytes)
 
     /// This state without the records of compacted revisions. Hashes omit them, because Kv 0.7.0 drops them,
     /// so members that were upgraded at different times have different ones.
@@ -82,4 +85,5 @@ type internal StoreData = {
             HasChanges = false
             Records = RevisionRecords.empty
             ChangeIds = ChangeIds.empty
+            Secrets = SecretTable.empty
         }

@@ -9,6 +9,7 @@ open Kv.Core.Mvcc
 open Kv.Core.V2
 open Kv.Core.Auth
 open Kv.Core.Changes
+open Kv.Core.Secrets
 
 /// A working copy of the replicated state. Use it for one batch, on one thread. With `mayDefer`, it writes
 /// consecutive puts in key order (`DeferredPuts`), with the same result.
@@ -26,11 +27,14 @@ type internal StoreEditor(start: StoreData, values: ComparedValues, mayDefer: bo
     let mutable hasChanges = start.HasChanges
     let mutable records = start.Records
     let mutable changeIds = start.ChangeIds
+    let mutable secrets = start.Secrets
     // The author and the stamp of the current command.
     let mutable user = ""
     let mutable stamp = Stamp()
     // True if the puts of the current command are deferred.
     let mutable defers = false
+    // True if the current command writes a secret, or a key that has been one.
+    let mutable touchesSecrets = false
     // The puts of a transaction share a reply, because replies live as long as their batch.
     let mutable plainPut: PutReply = null
 
@@ -65,6 +69,9 @@ type internal StoreEditor(start: StoreData, values: ComparedValues, mayDefer: bo
             let row = space.Put(request, &previous)
             let before = if isNull previous then 0L else previous.Lease
             moveKey row.KeyBytes before row.Lease
+
+            if touchesSecrets then
+                secrets <- SecretRules.afterPut request row.ModRevision secrets
 
         if request.PreviousWanted then
             PutReply(space.VisibleRevision, previous)
@@ -200,7 +207,9 @@ type internal StoreEditor(start: StoreData, values: ComparedValues, mayDefer: bo
 
     let compact (revision: Revision) : struct (StoreError * Reply) =
         match space.Compact revision with
-        | StoreError.None -> empty ()
+        | StoreError.None ->
+            secrets <- SecretRules.afterCompaction space.View secrets
+            empty ()
         | error -> refused error
 
     let raiseRevision (revision: Revision) : struct (StoreError * Reply) =
@@ -209,6 +218,7 @@ type internal StoreEditor(start: StoreData, values: ComparedValues, mayDefer: bo
         else
             records <- RevisionRecords.endBefore (space.VisibleRevision + 1L) records
             space.SkipTo revision
+            secrets <- SecretRules.afterCompaction space.View secrets
             empty ()
 
     let grant (id: LeaseId) (ttl: int64) : struct (StoreError * Reply) =
@@ -335,6 +345,14 @@ type internal StoreEditor(start: StoreData, values: ComparedValues, mayDefer: bo
             auth <- next
             if error = StoreError.None then empty () else refused error
 
+    let changeSecrets (caller: Caller) (change: SecretChange) : struct (StoreError * Reply) =
+        if not hasChanges then
+            refused StoreError.Malformed
+        else
+            let struct (error, reply, next) = SecretRules.apply auth space.View caller change secrets
+            secrets <- next
+            struct (error, reply)
+
     /// The error from active alarms. They do not affect the v2 tree.
     let refusal (command: Command) : StoreError =
         let corrupt =
@@ -350,6 +368,7 @@ type internal StoreEditor(start: StoreData, values: ComparedValues, mayDefer: bo
 
         match command with
         | Command.Put _
+        | Command.Secret(SecretChange.Add _)
         | Command.LeaseGrant _ -> adding true
         | Command.Txn request ->
             let isDeep = isNull cluster.Etcd || cluster.Etcd.CountsNestedPuts
@@ -358,6 +377,7 @@ type internal StoreEditor(start: StoreData, values: ComparedValues, mayDefer: bo
         | Command.DeleteRange _
         | Command.Compact _
         | Command.LeaseRevoke _
+        | Command.Secret _
         | Command.LeaseExpire _ -> corrupt
         | Command.LeaseCheckpoint _
         | Command.MemberPublish _
@@ -380,7 +400,7 @@ type internal StoreEditor(start: StoreData, values: ComparedValues, mayDefer: bo
         | Command.LeaveEtcd
         | Command.EnableChanges -> StoreError.None
 
-    let perform (command: Command) : struct (StoreError * Reply) =
+    let perform (caller: Caller) (command: Command) : struct (StoreError * Reply) =
         match command with
         | Command.Put request -> putAlone request
         | Command.DeleteRange request -> deleteAlone request
@@ -417,6 +437,15 @@ type internal StoreEditor(start: StoreData, values: ComparedValues, mayDefer: bo
             hasChanges <- isNull cluster.Etcd
             empty ()
         | Command.Change request -> change request
+        | Command.Secret change -> changeSecrets caller change
+
+    /// The error of a command that its caller is permitted to send.
+    let obstacle (caller: Caller) (command: Command) : StoreError =
+        match refusal command with
+        | StoreError.None when touchesSecrets ->
+            let struct (error, _) = SecretRules.check auth secrets space.View caller command
+            error
+        | error -> error
 
     /// The command as executed by members that do not respond to the client, which are the majority.
     let asOthersDo (command: Command) : Command =
@@ -437,7 +466,8 @@ type internal StoreEditor(start: StoreData, values: ComparedValues, mayDefer: bo
         let command = asOthersDo command
         user <- caller.Name
         stamp <- stamped
-        defers <- mayDefer && isDeferrable command
+        touchesSecrets <- secrets.IsEnabled && SecretRules.touches secrets command
+        defers <- mayDefer && not touchesSecrets && isDeferrable command
 
         if not defers || space.NeedsFlush then
             flush ()
@@ -453,8 +483,8 @@ type internal StoreEditor(start: StoreData, values: ComparedValues, mayDefer: bo
         match repeated command with
         | 0L when denied <> StoreError.None -> refused denied
         | 0L ->
-            match refusal command with
-            | StoreError.None -> perform command
+            match obstacle caller command with
+            | StoreError.None -> perform caller command
             | error -> refused error
         | revision -> struct (StoreError.None, ChangeReply(revision, 0, 0))
 
@@ -484,4 +514,5 @@ type internal StoreEditor(start: StoreData, values: ComparedValues, mayDefer: bo
                 HasChanges = hasChanges
                 Records = records
                 ChangeIds = changeIds
+                Secrets = secrets
         }

@@ -1,10 +1,11 @@
-// The records and change ids of a state as blocks of a snapshot. A block is a sequence of items, and
-// needs no other block to be decoded. The first item of the first block is the head.
+// The records, change ids and secrets of a state as blocks of a snapshot. A block is a sequence of items,
+// and needs no other block to be decoded. The first item of the first block is the head.
 namespace Kv.Core.Changes
 
 open System
 open System.Collections.Generic
 open Kv.Core
+open Kv.Core.Secrets
 
 [<RequireQualifiedAccess>]
 module internal ChangeBlocks =
@@ -45,7 +46,9 @@ module internal ChangeBlocks =
 
 [<Sealed; AllowNullLiteral>]
 type internal ChangeBlockWriter
-    (records: RevisionRecords, ids: ChangeIds, revision: Revision, blockBytes: int) =
+    (records: RevisionRecords, ids: ChangeIds, table: SecretTable, revision: Revision, blockBytes: int) =
+    let secrets = (SecretCodec.items table).GetEnumerator()
+    let mutable hasSecret = secrets.MoveNext()
     let runs = (RevisionRecords.all records).GetEnumerator()
     let order = ids.Order.ToArray()
     let authors = Dictionary<Author, int>(HashIdentity.Structural)
@@ -80,7 +83,7 @@ type internal ChangeBlockWriter
             previous <- run
             hasRun <- runs.MoveNext()
 
-    member _.IsDone = not isFirst && not hasRun && nextId = order.Length
+    member _.IsDone = not isFirst && not hasRun && nextId = order.Length && not hasSecret
 
     /// Appends items until the block is full or all are written.
     member _.Write(writer: FieldWriter) : unit =
@@ -98,10 +101,15 @@ type internal ChangeBlockWriter
             writer.Signed ids.Revisions[order[nextId]]
             nextId <- nextId + 1
 
+        while hasSecret && writer.Length < blockBytes do
+            secrets.Current writer
+            hasSecret <- secrets.MoveNext()
+
 [<Sealed; AllowNullLiteral>]
 type internal ChangeBlockReader() =
     let mutable records = RevisionRecords.empty
     let mutable ids = ChangeIds.empty
+    let mutable secrets = SecretTable.empty
     let mutable revision: Revision = 0L
     let mutable lastFirst: Revision = 0L
 
@@ -157,6 +165,7 @@ type internal ChangeBlockReader() =
     /// The revision of the state that the blocks are from; 0 before the head.
     member _.Revision = revision
     member _.Ids = ids
+    member _.Secrets = secrets
 
     /// The records for a state at this revision. A file that etcd has continued, or that a restore has
     /// raised, has later revisions than its blocks.
@@ -177,4 +186,7 @@ type internal ChangeBlockReader() =
             | ChangeBlocks.Author -> authors.Add(readAuthor &reader)
             | ChangeBlocks.Run -> readRun &reader authors &previous
             | ChangeBlocks.Id -> readId &reader
+            | SecretCodec.Head when not secrets.IsEnabled -> secrets <- SecretCodec.readHead &reader
+            | SecretCodec.Version when secrets.IsEnabled ->
+                secrets <- SecretCodec.readHeld &reader secrets
             | _ -> reader.Fail()

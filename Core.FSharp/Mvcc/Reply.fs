@@ -48,6 +48,12 @@ type StoreError =
     | LearnerNotReady = 33
     /// A change may have been applied before, but its id is no longer known.
     | OutcomeForgotten = 34
+    /// A put has a plain value for a key that is a secret.
+    | IsSecret = 35
+    /// A put has a reference to a version that is destroyed, or that the caller may not copy.
+    | SecretUnavailable = 36
+    /// Versions were encrypted with a data key that has been replaced since.
+    | DataKeyChanged = 37
 
 [<AbstractClass; AllowNullLiteral>]
 type Reply(revision: Revision) =

@@ -6,6 +6,7 @@ open System.Collections.Generic
 open Kv.Core
 open Kv.Core.Mvcc
 open Kv.Core.Changes
+open Kv.Core.Secrets
 open Kv.Core.Apply
 
 /// Counts each comment that a compaction can free, once. That excludes the comments of current values.
@@ -44,9 +45,11 @@ type HistoryBudget private () =
     [<Literal>]
     static let LimitShare = 10L
 
-    /// The size of the value that a change has replaced or deleted, with its comment; 0 if that value is
-    /// already compacted.
-    static let replacedBytes (space: Keyspace) (comments: CommentCounter) (change: RowRef) : int64 =
+    /// The size of the value that a change has replaced or deleted, with its comment and its secret; 0 if
+    /// that value is already compacted.
+    static let replacedBytes (data: StoreData) (comments: CommentCounter) (change: RowRef) : int64 =
+        let space = data.Space
+
         if change.ModRevision <= space.CompactRevision || change.Read().Version = 1L then
             0L
         else
@@ -54,7 +57,12 @@ type HistoryBudget private () =
 
             match (Versions.at entry (change.ModRevision - 1L)).ReadLive() with
             | null -> 0L
-            | replaced -> RowBytes.size replaced + comments.Take replaced.ModRevision
+            | replaced ->
+                let bytes = RowBytes.size replaced + comments.Take replaced.ModRevision
+
+                match SecretTable.find (SecretReference.IdIn replaced) data.Secrets with
+                | null -> bytes
+                | version -> bytes + SecretTable.sizeOf version
 
     /// Adds up the history from the newest revision backwards, so the work depends on the budget and not
     /// on the excess, and compacted rows that are still in memory do not count. A comment counts with
@@ -76,7 +84,7 @@ type HistoryBudget private () =
                 if change.IsTombstone then
                     kept <- kept + RowBytes.size (change.Read()) + comments.Take revision
 
-                replaced <- replaced + replacedBytes space comments change
+                replaced <- replaced + replacedBytes data comments change
                 position <- position - 1
                 hasChange <- position >= 0 && space.History.TryAt(position, &change)
 
@@ -99,7 +107,9 @@ type HistoryBudget private () =
 
     /// The lowest compact revision at which the history fits into the budget; 0 if it already fits.
     static member RevisionToFit(state: StoreState, budget: int64) : Revision =
-        if state.RowBytes - state.LiveBytes + state.Data.Records.CommentBytes <= budget then
+        let others = state.Data.Records.CommentBytes + state.Secrets.Bytes
+
+        if state.RowBytes - state.LiveBytes + others <= budget then
             0L
         else
             search state.Data budget

@@ -1,0 +1,157 @@
+// Decides which writes may touch a secret, and which of its versions remain.
+namespace Kv.Core.Apply
+
+open System
+open Kv.Core
+open Kv.Core.Mvcc
+open Kv.Core.Auth
+open Kv.Core.Secrets
+
+[<RequireQualifiedAccess>]
+module internal SecretRules =
+    let private nothing = ReadOnlyMemory<byte>.Empty
+
+    let private currentId (view: KeyspaceView) (key: ReadOnlyMemory<byte>) : Guid =
+        SecretReference.IdIn(view.Newest(KeySlice.Of key))
+
+    /// Searches both branches, because the value of a put reaches the log whichever branch runs.
+    let rec private findInTxn (matches: PutRequest -> bool) (request: TxnRequest) =
+        let find (operation: Operation) =
+            match operation with
+            | Operation.Put put when matches put -> Some put
+            | Operation.Txn nested -> findInTxn matches nested
+            | Operation.Put _
+            | Operation.Range _
+            | Operation.Delete _ -> None
+
+        match Array.tryPick find request.Success with
+        | None -> Array.tryPick find request.Failure
+        | found -> found
+
+    let inline private findPut ([<InlineIfLambda>] matches: PutRequest -> bool) (command: Command) =
+        match command with
+        | Command.Put put when matches put -> Some put
+        | Command.Txn request -> findInTxn matches request
+        | Command.Change request -> findInTxn matches request.Txn
+        | _ -> None
+
+    let private isTouching (table: SecretTable) (put: PutRequest) : bool =
+        SecretReference.IdIn put.Value.Span <> Guid.Empty
+        || (table.IsEnabled && table.Keys.ContainsKey put.Key)
+
+    /// True if the command writes a reference, or a key that holds versions. Only those need `check`.
+    let touches (table: SecretTable) (command: Command) : bool =
+        (findPut (fun put -> isTouching table put) command).IsSome
+
+    /// A secret never gets a plain value. A key gets only a version that it holds, or a copy of a
+    /// secret that the caller can read. Returns the error and its key.
+    let check (auth: AuthState) (table: SecretTable) (view: KeyspaceView) caller command =
+        let isReadableAt (id: Guid) (key: ReadOnlyMemory<byte>) =
+            currentId view key = id && auth.CheckRead(caller, key, nothing) = StoreError.None
+
+        let mayGet (id: Guid) (key: ReadOnlyMemory<byte>) =
+            match table.Versions.TryGetValue id with
+            | true, held -> held.Holders.Contains key || Seq.exists (isReadableAt id) held.Holders
+            | _ -> false
+
+        let errorOf (put: PutRequest) =
+            let id = SecretReference.IdIn put.Value.Span
+
+            if put.IgnoreValue || not (isTouching table put) then
+                StoreError.None
+            elif id = Guid.Empty && currentId view put.Key <> Guid.Empty then
+                StoreError.IsSecret
+            elif id <> Guid.Empty && not (mayGet id put.Key) then
+                StoreError.SecretUnavailable
+            else
+                StoreError.None
+
+        match findPut (fun put -> errorOf put <> StoreError.None) command with
+        | Some put -> struct (errorOf put, put.Key)
+        | None -> struct (StoreError.None, nothing)
+
+    /// Notes a put that `check` has allowed.
+    let afterPut (put: PutRequest) (revision: Revision) (table: SecretTable) : SecretTable =
+        let id = SecretReference.IdIn put.Value.Span
+
+        if id <> Guid.Empty && not put.IgnoreValue then
+            SecretTable.hold put.Key id revision table
+        else
+            table
+
+    /// Releases the versions that are no longer in the history of their keys.
+    let afterCompaction (view: KeyspaceView) (table: SecretTable) : SecretTable =
+        let mutable rest = table
+
+        for entry in table.Keys do
+            let oldest = SecretReference.IdIn(view.At(KeySlice.Of entry.Key, view.CompactRevision))
+
+            for version in entry.Value do
+                if version.Value <= view.CompactRevision && version.Key <> oldest then
+                    rest <- SecretTable.release entry.Key version.Key rest
+
+        rest
+
+    let private keysIn (key: ReadOnlyMemory<byte>) rangeEnd (table: SecretTable) =
+        let range = KeyRange.Of(key, rangeEnd)
+
+        let isInside (other: ReadOnlyMemory<byte>) =
+            other.Span.SequenceCompareTo key.Span >= 0
+            && (not range.IsBounded || other.Span.SequenceCompareTo rangeEnd.Span < 0)
+
+        if range.IsSingle then
+            Array.filter table.Keys.ContainsKey [| key |]
+        else
+            table.Keys.Keys |> Seq.filter isInside |> Seq.toArray
+
+    /// A renamed secret could return under its former name. So a version also leaves the history of
+    /// its other holders, as far as the caller may write them.
+    let private clear (auth: AuthState) (view: KeyspaceView) caller key rangeEnd table =
+        let keys = keysIn key rangeEnd table
+        let ids = keys |> Seq.collect (fun key -> table.Keys[key].Keys) |> Seq.distinct
+        let mutable rest = table
+        let mutable destroyed = 0
+
+        for id in ids do
+            let isEarlier (holder: ReadOnlyMemory<byte>) =
+                currentId view holder <> id
+                && auth.CheckWrite(caller, holder, nothing) = StoreError.None
+
+            for holder in Seq.filter isEarlier table.Versions[id].Holders do
+                rest <- SecretTable.release holder id rest
+                destroyed <- destroyed + 1
+
+        struct (StoreError.None, ClearReply(view.Revision, keys.Length, destroyed) :> Reply, rest)
+
+    /// Applies a command whose permissions have been checked.
+    let apply auth (view: KeyspaceView) caller (change: SecretChange) (table: SecretTable) =
+        let succeeded (next: SecretTable) =
+            struct (StoreError.None, EmptyReply view.Revision :> Reply, next)
+
+        let isOutdated (version: SecretVersion) =
+            version.DataKey = 0UL || version.DataKey <> table.DataKey
+
+        // The put comes at the next revision or later, so a compaction up to now keeps the version.
+        let add (next: SecretTable) (key: ReadOnlyMemory<byte>) (version: SecretVersion) =
+            SecretTable.set version next
+            |> SecretTable.hold key version.Id (view.Revision + 1L)
+
+        let replace (next: SecretTable) (version: SecretVersion) =
+            if next.Versions.ContainsKey version.Id then
+                SecretTable.set version next
+            else
+                next
+
+        match change with
+        | SecretChange.UseKey dataKey ->
+            succeeded {
+                table with
+                    IsEnabled = true
+                    DataKey = dataKey
+            }
+        | SecretChange.Add(_, versions)
+        | SecretChange.Encrypt versions when Array.exists isOutdated versions ->
+            struct (StoreError.DataKeyChanged, null, table)
+        | SecretChange.Add(keys, versions) -> succeeded (Array.fold2 add table keys versions)
+        | SecretChange.Encrypt versions -> succeeded (Array.fold replace table versions)
+        | SecretChange.Clear(key, rangeEnd) -> clear auth view caller key rangeEnd table

@@ -1,0 +1,179 @@
+// The encrypted versions of all secrets. A key *holds* a version if it may be set to that version, which
+// is the case for its current and earlier values. A version exists as long as some key holds it.
+namespace Kv.Core.Secrets
+
+open System
+open System.Collections.Generic
+open System.Collections.Immutable
+open Kv.Core
+
+[<Sealed>]
+type private KeyComparer() =
+    interface IComparer<ReadOnlyMemory<byte>> with
+        member _.Compare(left, right) = left.Span.SequenceCompareTo right.Span
+
+[<NoEquality; NoComparison>]
+type internal HeldVersion = {
+    Version: SecretVersion
+    /// Several keys hold a version after a copy or a rename.
+    Holders: ImmutableSortedSet<ReadOnlyMemory<byte>>
+}
+
+[<NoEquality; NoComparison>]
+type internal SecretTable = {
+    /// False until every member supports secrets, and the first one is written.
+    IsEnabled: bool
+    /// The key for new versions; 0 if there is none.
+    DataKey: uint64
+    Versions: ImmutableSortedDictionary<Guid, HeldVersion>
+    /// The versions of each key, with the revision at which the key was last set to them.
+    Keys: ImmutableSortedDictionary<ReadOnlyMemory<byte>, Map<Guid, Revision>>
+    /// The number of versions that each data key has encrypted.
+    KeyUse: Map<uint64, int>
+    Bytes: int64
+}
+
+[<RequireQualifiedAccess>]
+module internal SecretTable =
+    /// The approximate memory of the objects for a version, and of those for a holder.
+    [<Literal>]
+    let EntryBytes = 256L
+
+    let private order = KeyComparer() :> IComparer<ReadOnlyMemory<byte>>
+    let private noHolders = ImmutableSortedSet.Create<ReadOnlyMemory<byte>> order
+
+    let empty: SecretTable = {
+        IsEnabled = false
+        DataKey = 0UL
+        Versions = ImmutableSortedDictionary.Create()
+        Keys = ImmutableSortedDictionary.Create order
+        KeyUse = Map.empty
+        Bytes = 0L
+    }
+
+    let sizeOf (version: SecretVersion) : int64 = EntryBytes + version.Cipher.LongLength
+
+    /// Null if there is no such version.
+    let find (id: Guid) (table: SecretTable) : SecretVersion =
+        match table.Versions.TryGetValue id with
+        | true, held -> held.Version
+        | _ -> null
+
+    let versionsOf (key: ReadOnlyMemory<byte>) (table: SecretTable) : Map<Guid, Revision> =
+        match table.Keys.TryGetValue key with
+        | true, versions -> versions
+        | _ -> Map.empty
+
+    /// Adds a version to the sums (`sign` 1), or takes it out of them (-1).
+    let private count (sign: int) (version: SecretVersion) (table: SecretTable) : SecretTable =
+        let uses = sign + defaultArg (table.KeyUse.TryFind version.DataKey) 0
+
+        {
+            table with
+                Bytes = table.Bytes + int64 sign * sizeOf version
+                KeyUse =
+                    if uses = 0 then
+                        table.KeyUse.Remove version.DataKey
+                    else
+                        table.KeyUse.Add(version.DataKey, uses)
+        }
+
+    /// Adds a version, which a key must hold next, or replaces the bytes of an existing one.
+    let set (version: SecretVersion) (table: SecretTable) : SecretTable =
+        let rest, holders =
+            match table.Versions.TryGetValue version.Id with
+            | true, held -> count -1 held.Version table, held.Holders
+            | _ -> table, noHolders
+
+        let held = { Version = version; Holders = holders }
+
+        count 1 version {
+            rest with
+                Versions = rest.Versions.SetItem(version.Id, held)
+        }
+
+    /// Lets a key hold an existing version.
+    let hold (key: ReadOnlyMemory<byte>) (id: Guid) (revision: Revision) (table: SecretTable) =
+        // A slice would keep its log entry in memory.
+        let key = ReadOnlyMemory(key.ToArray())
+        let held, versions = table.Versions[id], versionsOf key table
+
+        let added =
+            if versions.ContainsKey id then
+                0L
+            else
+                EntryBytes + int64 key.Length
+
+        {
+            table with
+                Versions =
+                    table.Versions.SetItem(
+                        id,
+                        {
+                            held with
+                                Holders = held.Holders.Add key
+                        }
+                    )
+                Keys = table.Keys.SetItem(key, versions.Add(id, revision))
+                Bytes = table.Bytes + added
+        }
+
+    /// Takes a version from a key that holds it, and destroys the version if no other key does.
+    let release (key: ReadOnlyMemory<byte>) (id: Guid) (table: SecretTable) : SecretTable =
+        let held, versions = table.Versions[id], (versionsOf key table).Remove id
+        let holders = held.Holders.Remove key
+
+        let rest = {
+            table with
+                Keys =
+                    if versions.IsEmpty then
+                        table.Keys.Remove key
+                    else
+                        table.Keys.SetItem(key, versions)
+                Bytes = table.Bytes - EntryBytes - int64 key.Length
+        }
+
+        if holders.IsEmpty then
+            count -1 held.Version {
+                rest with
+                    Versions = rest.Versions.Remove id
+            }
+        else
+            {
+                rest with
+                    Versions = rest.Versions.SetItem(id, { held with Holders = holders })
+            }
+
+    /// Drops the bytes of the versions that need one of these data keys. Their keys remain secrets.
+    let without (dataKeys: uint64[]) (table: SecretTable) : SecretTable =
+        let isLost (dataKey: uint64) = Array.contains dataKey dataKeys
+        let mutable rest = table
+
+        for held in table.Versions.Values do
+            if isLost held.Version.DataKey then
+                rest <- set (SecretVersion(held.Version.Id, 0UL, [||])) rest
+
+        if isLost table.DataKey then
+            { rest with DataKey = 0UL }
+        else
+            rest
+
+/// The secrets of one state, as the host sees them. Immutable.
+[<Struct; NoEquality; NoComparison>]
+type SecretState internal (table: SecretTable) =
+    /// True once the log or snapshots may have secrets, which 0.7.0 cannot read.
+    member _.IsEnabled: bool = table.IsEnabled
+    /// The key for new versions; 0 if there is none.
+    member _.DataKey: uint64 = table.DataKey
+    /// The part of the store's size that the versions take.
+    member _.Bytes: int64 = table.Bytes
+    member _.Versions: SecretVersion seq = table.Versions.Values |> Seq.map _.Version
+    /// Null if there is no such version.
+    member _.Find(id: Guid) : SecretVersion = SecretTable.find id table
+
+    /// The data keys that a member with this state needs.
+    member _.NeededKeys: uint64[] =
+        Seq.append table.KeyUse.Keys [ table.DataKey ]
+        |> Seq.filter ((<>) 0UL)
+        |> Seq.distinct
+        |> Seq.toArray
