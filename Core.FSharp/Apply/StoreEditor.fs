@@ -218,7 +218,6 @@ type internal StoreEditor(start: StoreData, values: ComparedValues, mayDefer: bo
         else
             records <- RevisionRecords.endBefore (space.VisibleRevision + 1L) records
             space.SkipTo revision
-            secrets <- SecretRules.afterCompaction space.View secrets
             empty ()
 
     let grant (id: LeaseId) (ttl: int64) : struct (StoreError * Reply) =

@@ -13,6 +13,7 @@ using Kv.Node.Engine.Priorities;
 using Kv.Node.Engine.Quotas;
 using Kv.Node.Engine.Replication;
 using Kv.Node.Engine.Requests;
+using Kv.Node.Engine.Secrets;
 using Kv.Node.Engine.Snapshots;
 using Kv.Node.Engine.Values;
 using Kv.Node.Options;
@@ -72,6 +73,7 @@ internal sealed class NodeEngine : IAsyncDisposable
         AutoCompactor.Schedule(Context, _replication, network, RevisionAges);
         _quotas = new(Context, network, _replication, _snapshots);
         _membership = new(Context, storage, network, peers, _pipeline, _replication, Leases, _quotas.Members);
+        Secrets = new SecretSubsystem(Context, storage.DataKeys, network, _replication, ChangeSupport).Keeper;
         Joins = new(Context, network, peers, _replication, Membership);
         _integrity = new(Context, network, _pipeline, _replication, Transfer, _quotas.Rooms);
         Priorities =
@@ -81,7 +83,7 @@ internal sealed class NodeEngine : IAsyncDisposable
         PeerHandler = new PeerHandler(
             Context, Store, _pipeline.Mailbox, _membership.Members, _etcd, _pipeline.Log, _pipeline.Guard,
             Roster,
-            _quotas.Full, Leadership);
+            _quotas.Full, Leadership, new DataKeyGate(Context, storage.DataKeys));
 
         _recoveredBytes = storage.Entries.Sum(entry => (long)entry.Data.Length);
         storage.Forget();
@@ -115,6 +117,8 @@ internal sealed class NodeEngine : IAsyncDisposable
     public MembershipKeeper Membership => _membership.Keeper;
 
     public ChangeSupport ChangeSupport => _membership.ChangeSupport;
+
+    public SecretKeeper Secrets { get; }
 
     public V2History V2History => _quotas.V2History;
 

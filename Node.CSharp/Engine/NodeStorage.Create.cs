@@ -50,6 +50,7 @@ internal sealed partial class NodeStorage
             State = state,
             HardState = default,
             Entries = [],
+            DataKeys = new(disk, options),
             Times = TimesFile.Open(disk, DataDirectory.Times(options), identity.ClusterId),
             Recording = OpenRecording(options, disk),
         };

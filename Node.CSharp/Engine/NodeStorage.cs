@@ -44,6 +44,8 @@ internal sealed partial class NodeStorage : IDisposable
 
     public Roster Roster { get; init; } = Roster.Empty;
 
+    public required DataKeyRing DataKeys { get; init; }
+
     public required TimesFile Times { get; init; }
 
     /// <summary>Where the cluster is backed up; null for no backup.</summary>
@@ -181,6 +183,7 @@ internal sealed partial class NodeStorage : IDisposable
                 HardState = recovered.HardState,
                 Entries = entries,
                 Roster = member.Roster,
+                DataKeys = new(disk, options),
                 Times = OpenTimes(options, disk, recovered.Identity.ClusterId, logger),
                 Recording = OpenRecording(options, disk),
             };

@@ -13,7 +13,7 @@ namespace Kv.Node.Engine;
 internal sealed class PeerHandler(
     NodeContext node, ReplicatedStore store, Mailbox mailbox, MemberList members, EtcdSubsystem etcd,
     LogWriter log, PromotionGuard guard, RosterKeeper roster, FullMembers full,
-    Leadership leadership) : IPeerHandler
+    Leadership leadership, DataKeyGate dataKeys) : IPeerHandler
 {
     public StoreState State => store.State;
 
@@ -48,7 +48,7 @@ internal sealed class PeerHandler(
         }
 
         guard.Received(message);
-        if (full.Admit(message) is { } admitted)
+        if (dataKeys.Admits(message) && full.Admit(message) is { } admitted)
         {
             mailbox.PostMessage(admitted);
         }

@@ -15,6 +15,7 @@ using Kv.Node.Api.Lease;
 using Kv.Node.Api.Locks;
 using Kv.Node.Api.Maintenance;
 using Kv.Node.Api.Responses;
+using Kv.Node.Api.Secrets;
 using Kv.Node.Api.Watch;
 using Kv.Node.Diagnostics;
 using Kv.Node.Engine;
@@ -61,6 +62,7 @@ internal static class ClientApi
             .AddSingleton(engine.Leases)
             .AddSingleton(engine.Membership)
             .AddSingleton(engine.ChangeSupport)
+            .AddSingleton(engine.Secrets)
             .AddSingleton(engine.Quota)
             .AddSingleton(engine.V2History)
             .AddSingleton(engine.Cleaner)
@@ -86,6 +88,7 @@ internal static class ClientApi
             .AddSingleton<LeaderMonitor>()
             .AddSingleton<KvCalls>()
             .AddSingleton<ChangeCalls>()
+            .AddSingleton<SecretCalls>()
             .AddSingleton(LargeRequests.OfProcess())
             .AddSingleton<LeaseCalls>()
             .AddSingleton<ClusterCalls>()

@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using Kv.Node.Platform.Threads;
 
 namespace Kv.Node.Platform;
@@ -14,6 +15,9 @@ internal sealed record HostServices(TimeProvider Clock, IThreads Threads, Random
     /// <summary>The random id that this process sends with each request to a peer; null if its network sends
     /// none.</summary>
     public ulong? ProcessId { get; init; }
+
+    /// <summary>Creates the bytes of keys and nonces, which nobody may be able to predict.</summary>
+    public Action<Span<byte>> FillSecretly { get; init; } = RandomNumberGenerator.Fill;
 
     public static HostServices OfProcess { get; } = new(TimeProvider.System, ProcessThreads.Instance, Random.Shared);
 }

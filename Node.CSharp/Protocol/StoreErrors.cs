@@ -59,6 +59,8 @@ internal static class StoreErrors
         StoreError.Unhealthy => EtcdErrors.Unhealthy,
         StoreError.LearnerNotReady => EtcdErrors.LearnerNotReady,
         StoreError.OutcomeForgotten => ChangeErrors.OutcomeForgotten,
+        StoreError.IsSecret or StoreError.SecretUnavailable => SecretErrors.OfPut(error, key: []),
+        StoreError.DataKeyChanged => SecretErrors.DataKeyChanged,
         StoreError.Malformed => new EtcdException(StatusCode.Internal, "etcdserver: malformed log entry"),
         _ => new EtcdException(StatusCode.Unknown, $"etcdserver: store error {(int)error}"),
     };

@@ -36,6 +36,8 @@ internal static class DataDirectory
 
     public static string Roster(NodeOptions options) => Path.Combine(options.DataDir, Member, "roster");
 
+    public static string DataKeys(NodeOptions options) => Path.Combine(options.DataDir, Member, "data-keys");
+
     public static string Recorder(NodeOptions options) => Path.Combine(options.DataDir, Member, "recorder");
 
     /// <summary>The file in which the system's Kerberos library remembers recent tokens.</summary>

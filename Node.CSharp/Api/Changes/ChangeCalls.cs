@@ -202,6 +202,7 @@ internal sealed class ChangeCalls(
             store.ChangeMemory.Require(bytes, items, state.MemoryBytes);
         }
 
+        ReplicatedStore.RequireSecretRules(state, command, caller);
         ApplyMessages.RequireFewScans(change, state);
         // A change that needs a lost value must stay out of the log, where it would stop the node.
         if (state.ValuesComparedBy(change.Txn) is { } compared)

@@ -8,6 +8,7 @@ using Kv.Node.Protos;
 using Kv.Node.Protos.Changes;
 using Kv.Node.Protos.Elections;
 using Kv.Node.Protos.Locks;
+using Kv.Node.Protos.Secrets;
 
 namespace Kv.Node.Api.Grpc;
 
@@ -32,6 +33,7 @@ internal static class CallSubject
             case PutRequest put:
                 WriteKey(json, "key", put.Key.Span);
                 WriteLease(json, put.Lease);
+                SecretSubject.WriteId(json, put.Value);
                 break;
             case RangeRequest range:
                 WriteRange(json, range.Key, range.RangeEnd);
@@ -48,6 +50,16 @@ internal static class CallSubject
                 break;
             case ListRequest list:
                 WriteRange(json, list.Key, list.RangeEnd);
+                break;
+            case StoreSecretsRequest secrets:
+                SecretSubject.Write(json, secrets, response as StoreSecretsResponse);
+                break;
+            case ReadSecretsRequest secrets:
+                SecretSubject.Write(json, secrets, response as ReadSecretsResponse);
+                break;
+            case ClearSecretsRequest clear:
+                WriteRange(json, clear.Key, clear.RangeEnd);
+                json.WriteNumber("destroyed", (response as ClearSecretsResponse)?.Destroyed ?? 0);
                 break;
             case CompactionRequest compaction:
                 json.WriteNumber("compact_revision", compaction.Revision);

@@ -5,11 +5,13 @@ using Kv.Node.Api.Kv;
 using Kv.Node.Api.Lease;
 using Kv.Node.Api.Locks;
 using Kv.Node.Api.Maintenance;
+using Kv.Node.Api.Secrets;
 using Kv.Node.Protos;
 using Kv.Node.Protos.Changes;
 using Kv.Node.Protos.Elections;
 using Kv.Node.Protos.Health;
 using Kv.Node.Protos.Locks;
+using Kv.Node.Protos.Secrets;
 
 namespace Kv.Node.Api.Grpc;
 
@@ -48,6 +50,7 @@ internal sealed class RpcCatalog(
     RpcGate gate,
     KvCalls kv,
     ChangeCalls changes,
+    SecretCalls secrets,
     LargeRequests large,
     LeaseCalls lease,
     ClusterCalls cluster,
@@ -60,6 +63,7 @@ internal sealed class RpcCatalog(
 {
     private const string KvName = "etcdserverpb.KV";
     private const string ChangesName = "kvpb.Changes";
+    private const string SecretsName = "kvpb.Secrets";
     private const string LeaseName = "etcdserverpb.Lease";
     private const string ClusterName = "etcdserverpb.Cluster";
     private const string MaintenanceName = "etcdserverpb.Maintenance";
@@ -100,6 +104,24 @@ internal sealed class RpcCatalog(
     public UnaryRpc<ListRequest, ListResponse> ListChanges { get; } = new(
         gate, new(ChangesName, "List", AccessRule.Content, "/v3/changes/list") { IsRead = true },
         changes.ListAsync);
+
+    public UnaryRpc<StoreSecretsRequest, StoreSecretsResponse> StoreSecrets { get; } = new(
+        gate, new(SecretsName, "Store", AccessRule.Content, "/v3/secrets/store"), secrets.StoreAsync);
+
+    /// <summary>Not marked as a read, so that the audit log has every call.</summary>
+    public UnaryRpc<ReadSecretsRequest, ReadSecretsResponse> ReadSecrets { get; } = new(
+        gate, new(SecretsName, "Read", AccessRule.Content, "/v3/secrets/read"), secrets.ReadAsync);
+
+    public UnaryRpc<ClearSecretsRequest, ClearSecretsResponse> ClearSecrets { get; } = new(
+        gate, new(SecretsName, "Clear", AccessRule.Content, "/v3/secrets/clear"), secrets.ClearAsync);
+
+    public UnaryRpc<ReplaceDataKeyRequest, ReplaceDataKeyResponse> ReplaceDataKey { get; } = new(
+        gate, new(SecretsName, "ReplaceDataKey", AccessRule.Root, "/v3/secrets/datakey/replace"),
+        secrets.ReplaceDataKeyAsync);
+
+    public UnaryRpc<SaveDataKeysRequest, SaveDataKeysResponse> SaveDataKeys { get; } = new(
+        gate, new(SecretsName, "SaveDataKeys", AccessRule.Root, "/v3/secrets/datakey/save"),
+        secrets.SaveDataKeysAsync);
 
     public UnaryRpc<LeaseGrantRequest, LeaseGrantResponse> LeaseGrant { get; } = new(
         gate, new(LeaseName, "LeaseGrant", AccessRule.User, "/v3/lease/grant"), lease.GrantAsync);

@@ -42,6 +42,14 @@ internal struct ResponseSize
         return size;
     }
 
+    /// <summary>The size of items whose values are in memory.</summary>
+    public static ResponseSize Of(int items, long valueBytes)
+    {
+        var size = default(ResponseSize);
+        size.Add(items, valueBytes, diskBytes: 0);
+        return size;
+    }
+
     public void Add(Row? row, bool keyOnly = false)
     {
         if (row is not null)

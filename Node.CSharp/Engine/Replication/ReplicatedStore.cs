@@ -122,7 +122,7 @@ internal sealed class ReplicatedStore(
     {
         token.ThrowIfCancellationRequested();
         ThrowIfClientsAreTurnedAway();
-        return State.Auth.IsEnabled || MayHaveLeft(token) || AwaitsRoom
+        return State.Auth.IsEnabled || MayHaveLeft(token) || AwaitsRoom || State.TouchesSecrets(command)
             ? ProposeIfAllowedAsync(command, caller, cost, token)
             : ProposeNow(command, caller, cost, token);
     }
@@ -140,6 +140,17 @@ internal sealed class ReplicatedStore(
         if (cost > 0 && (isFull || exceedsDisk || quota.Admit(state, command, cost) != Admission.Admitted))
         {
             throw EtcdErrors.NoSpace;
+        }
+    }
+
+    /// <summary>Keeps a plain value for a secret out of the log. The store checks the same rules again when
+    /// it applies the command.</summary>
+    /// <exception cref="EtcdException">A put breaks the rules for secrets.</exception>
+    public static void RequireSecretRules(StoreState state, Command command, Caller caller)
+    {
+        if (state.CheckSecrets(caller, command) is (not StoreError.None and var error, var key))
+        {
+            throw SecretErrors.OfPut(error, key.Span);
         }
     }
 
@@ -254,7 +265,7 @@ internal sealed class ReplicatedStore(
     /// <summary>True for the commands that may use the rest of the log's last segment.</summary>
     private static bool FreesSpace(Command command, long cost) =>
         command.IsDeleteRange || command.IsCompact || command.IsLeaseRevoke || command.IsAlarmClear
-        || ((command.IsTxn || command.IsChange || command.IsAuth) && cost == 0)
+        || ((command.IsTxn || command.IsChange || command.IsAuth || command.IsSecret) && cost == 0)
         || (command as Command.V2Write)?.Request.Operation
             is V2Operation.Delete or V2Operation.CompareAndDelete;
 
@@ -296,6 +307,11 @@ internal sealed class ReplicatedStore(
         {
             // etcd checks the size first.
             throw EtcdErrors.RequestTooLarge;
+        }
+
+        if (State.TouchesSecrets(command))
+        {
+            RequireSecretRules(await ReadAsync(token), command, caller);
         }
 
         while (cost > 0 && AwaitsRoom && !IsDiskFull && !IsLogFull && !_isStopped)

@@ -7,6 +7,7 @@ using Kv.Node.Engine.Joining;
 using Kv.Node.Engine.Membership;
 using Kv.Node.Engine.Priorities;
 using Kv.Node.Engine.Replication;
+using Kv.Node.Engine.Secrets;
 using Kv.Node.Engine.Snapshots;
 using Kv.Node.Engine.Values;
 
@@ -66,6 +67,14 @@ internal static class PeerCatalog
 
     public static readonly PeerRequest<NoQuery, FeatureReport> Features = Add<NoQuery, FeatureReport>(new(
         HttpMethod.Get, "/members/features", static (_, _, _) => new(new FeatureReport(Changes: true))));
+
+    /// <summary>A member that is behind may not know the sender yet, and needs its keys to catch
+    /// up.</summary>
+    public static readonly PeerRequest<DataKeyOffer, DataKeyReport> DataKeys =
+        Add<DataKeyOffer, DataKeyReport>(new(
+            HttpMethod.Post, "/members/data-keys",
+            static (engine, offer, _) => engine.Secrets.Exchange.ReceiveAsync(offer))
+        { Access = PeerAccess.AnyHistory });
 
     public static readonly PeerRequest<NoQuery, LogPosition> Position = Add<NoQuery, LogPosition>(new(
         HttpMethod.Get, "/members/position", static (engine, _, _) => new(engine.ReadPosition())));
@@ -143,6 +152,8 @@ internal static class PeerCatalog
 [JsonSerializable(typeof(EtcdHashAnswer))]
 [JsonSerializable(typeof(StoreRoom))]
 [JsonSerializable(typeof(FeatureReport))]
+[JsonSerializable(typeof(DataKeyOffer))]
+[JsonSerializable(typeof(DataKeyReport))]
 [JsonSerializable(typeof(LogPosition))]
 [JsonSerializable(typeof(ValueQuery))]
 [JsonSerializable(typeof(ValueStatus))]

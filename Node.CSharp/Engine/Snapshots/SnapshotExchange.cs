@@ -13,7 +13,8 @@ namespace Kv.Node.Engine.Snapshots;
 /// Raft accepts or ignores them.</summary>
 /// <param name="isStalled">Returns true while the log or the applier makes no progress.</param>
 internal sealed class SnapshotExchange(
-    NodeContext node, SnapshotStore store, IPeerNetwork network, Mailbox mailbox, Applier applier, LogSender log, Func<bool> isStalled)
+    NodeContext node, SnapshotStore store, IPeerNetwork network, Mailbox mailbox, Applier applier, LogSender log,
+    DataKeyGate dataKeys, Func<bool> isStalled)
 {
     private static readonly TimeSpan RoomInterval = TimeSpan.FromSeconds(5);
 
@@ -106,6 +107,7 @@ internal sealed class SnapshotExchange(
                 tracked, applier.State, install.Mark, token, Room is null ? null : Room.Fits);
             node.Metrics.ReceivedSaveDuration.Observe(Stopwatch.GetElapsedTime(started).TotalSeconds);
             node.Metrics.ReceivedFsyncDuration.Observe(info.SyncTime.TotalSeconds);
+            await dataKeys.RequireAsync(received, token);
             node.Logger.SnapshotReceived(message.From.ToString("x"), received.AppliedIndex, received.KeyCount);
             _received[(install.Mark.Term, install.Mark.Index)] = received;
             mailbox.Post(Input.NewReceived(message));

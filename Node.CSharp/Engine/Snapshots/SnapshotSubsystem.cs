@@ -23,7 +23,9 @@ internal sealed class SnapshotSubsystem
         }
 
         var sender = new LogSender(node, storage.Log.Options, pipeline.OpenLog, Keeper, network, peers, raft);
-        Exchange = new SnapshotExchange(node, storage.Snapshots, network, pipeline.Mailbox, pipeline.Applier, sender, () => raft().Stall != Stall.None);
+        Exchange = new SnapshotExchange(
+            node, storage.Snapshots, network, pipeline.Mailbox, pipeline.Applier, sender,
+            new DataKeyGate(node, storage.DataKeys), () => raft().Stall != Stall.None);
 
         pipeline.Applier.Completed += Keeper.OnApplied;
         node.Timers.Housekeeping.Every(EngineTimers.CheckInterval, () => Keeper.Consider(pipeline.Applier.State));

@@ -1,7 +1,7 @@
 using System.Buffers;
-using System.Buffers.Binary;
 using System.Security.Cryptography;
 using System.Text;
+using static Kv.Node.Storage.Cipher;
 
 namespace Kv.Node.Storage.Backups;
 
@@ -10,23 +10,9 @@ namespace Kv.Node.Storage.Backups;
 /// <param name="keys">The first key encrypts, all of them decrypt. Empty to only recognize encrypted objects.</param>
 internal sealed class EncryptedStore(IBackupStore store, IReadOnlyList<byte[]> keys) : IBackupStore
 {
-    private const int KeyBytes = 32;
-
-    private const int KeyIdAt = 8;
-
-    private const int NonceAt = 16;
-
-    private const int TagAt = 28;
-
-    /// <summary>Magic, key id, nonce and tag.</summary>
-    private const int HeaderBytes = 44;
-
     public string Address => store.Address;
 
     public IReadOnlyList<string> Keys { get; } = [.. keys.Select(key => $"{IdOf(key):x16}")];
-
-    /// <summary>The last digit is the format version.</summary>
-    private static ReadOnlySpan<byte> Magic => "kvcrypt1"u8;
 
     /// <summary>Reads a key file: one key per line, in Base64 or hexadecimal digits, the newest first.</summary>
     /// <exception cref="FormatException">The file contains no key, or something else.</exception>
@@ -110,16 +96,9 @@ internal sealed class EncryptedStore(IBackupStore store, IReadOnlyList<byte[]> k
         return isKey && length == KeyBytes ? key : throw new FormatException("expected keys of 32 bytes, as from \"openssl rand -base64 32\"");
     }
 
-    /// <summary>Identifies a key without revealing it.</summary>
-    private static ulong IdOf(byte[] key) => BinaryPrimitives.ReadUInt64LittleEndian(HMACSHA256.HashData(key, Magic));
-
     /// <summary>The two copies of an object can replace each other.</summary>
     private static byte[] Authenticated(string name) =>
         Encoding.UTF8.GetBytes(name.StartsWith(BackupNames.Copies, StringComparison.Ordinal) ? name[BackupNames.Copies.Length..] : name);
-
-    private static ulong IdIn(ReadOnlySpan<byte> bytes) => BinaryPrimitives.ReadUInt64LittleEndian(bytes[KeyIdAt..]);
-
-    private static bool IsEncrypted(ReadOnlySpan<byte> bytes) => bytes.Length >= HeaderBytes && bytes.StartsWith(Magic);
 
     private ReadOnlyMemory<byte> Encrypt(string name, ReadOnlyMemory<byte> content) =>
         keys.Count == 0 ? content : Encrypt(name, content, new byte[HeaderBytes + content.Length]);
@@ -127,14 +106,9 @@ internal sealed class EncryptedStore(IBackupStore store, IReadOnlyList<byte[]> k
     /// <summary>Returns the part of the buffer that contains the encrypted object.</summary>
     private Memory<byte> Encrypt(string name, ReadOnlyMemory<byte> content, byte[] bytes)
     {
-        Magic.CopyTo(bytes);
-        BinaryPrimitives.WriteUInt64LittleEndian(bytes.AsSpan(KeyIdAt), IdOf(keys[0]));
-        var nonce = bytes.AsSpan(NonceAt, TagAt - NonceAt);
-        RandomNumberGenerator.Fill(nonce);
-        using var cipher = new AesGcm(keys[0], HeaderBytes - TagAt);
-        cipher.Encrypt(
-            nonce, content.Span, bytes.AsSpan(HeaderBytes, content.Length), bytes.AsSpan(TagAt, HeaderBytes - TagAt), Authenticated(name));
-        return bytes.AsMemory(0, HeaderBytes + content.Length);
+        var used = bytes.AsMemory(0, HeaderBytes + content.Length);
+        Cipher.Encrypt(keys[0], Authenticated(name), content.Span, used.Span, RandomNumberGenerator.Fill);
+        return used;
     }
 
     /// <summary>Returns true if the object has this content, encrypted with the current key.</summary>
@@ -167,12 +141,7 @@ internal sealed class EncryptedStore(IBackupStore store, IReadOnlyList<byte[]> k
     {
         var id = IdIn(bytes);
         var key = keys.FirstOrDefault(known => IdOf(known) == id) ?? throw BackupStoreException.KeyMissing(this, name, $"{id:x16}");
-        using var cipher = new AesGcm(key, HeaderBytes - TagAt);
-        try
-        {
-            cipher.Decrypt(bytes[NonceAt..TagAt], bytes[HeaderBytes..], bytes[TagAt..HeaderBytes], content, Authenticated(name));
-        }
-        catch (AuthenticationTagMismatchException)
+        if (!TryDecrypt(key, Authenticated(name), bytes, content))
         {
             throw new InvalidDataException($"{name} is damaged, or was replaced");
         }

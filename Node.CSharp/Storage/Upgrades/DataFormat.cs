@@ -13,6 +13,10 @@ internal sealed class DataFormat(IDisk disk, NodeOptions options)
     /// <summary>docs/compatibility.md has the table of formats.</summary>
     public const int Current = 6;
 
+    /// <summary>A directory gets this format with its first data key, so that a cluster without secrets can
+    /// still return to the previous release.</summary>
+    public const int WithSecrets = 7;
+
     /// <summary>The steps in their order, each with the first format that no longer needs it. A step must be
     /// safe to repeat, because a crash can interrupt the upgrade, and formats 1 to 5 have no
     /// number.</summary>
@@ -27,11 +31,11 @@ internal sealed class DataFormat(IDisk disk, NodeOptions options)
     public void RequireSupported()
     {
         var format = Read();
-        if (format > Current)
+        if (format > WithSecrets)
         {
             throw new DataDirectoryException(
                 $"{options.DataDir} has format {format}, but this release reads only formats up to "
-                + $"{Current}: use a later kvnode, or restore a snapshot into a new --data-dir");
+                + $"{WithSecrets}: use a later kvnode, or restore a snapshot into a new --data-dir");
         }
     }
 
@@ -60,6 +64,9 @@ internal sealed class DataFormat(IDisk disk, NodeOptions options)
             // repeats them.
         }
     }
+
+    /// <summary>Keeps releases without secrets from opening the directory.</summary>
+    public void NoteSecrets() => _file.Write(Encode(WithSecrets));
 
     /// <summary>Returns the file's content: the number and its checksum.</summary>
     public static string Encode(int format)

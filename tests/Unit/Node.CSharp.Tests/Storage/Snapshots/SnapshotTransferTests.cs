@@ -82,7 +82,8 @@ public sealed class SnapshotTransferTests
     {
         var (node, mailbox) = (TestNode.Context(), new Mailbox());
         var applier = new Applier(node, State(0), mailbox, proposals: null!, reads: null!);
-        var exchange = new SnapshotExchange(node, _store, network: null!, mailbox, applier, log: null!, isStalled: () => false);
+        var exchange = new SnapshotExchange(node, _store, network: null!, mailbox, applier, log: null!,
+            new DataKeyGate(node, new(_disk, node.Options)), isStalled: () => false);
         var (first, second) = (State(10), State(20));
         foreach (var state in (StoreState[])[first, second])
         {
@@ -131,7 +132,8 @@ public sealed class SnapshotTransferTests
         var (node, mailbox) = (TestNode.Context(clock: clock), new Mailbox());
         var store = new SnapshotStore(_disk, SnapDirectory, ClusterId, new ValueDirectory(_disk, "/values"));
         var applier = new Applier(node, State(0), mailbox, proposals: null!, reads: null!);
-        var exchange = new SnapshotExchange(node, store, network: null!, mailbox, applier, log: null!, isStalled: () => false);
+        var exchange = new SnapshotExchange(node, store, network: null!, mailbox, applier, log: null!,
+            new DataKeyGate(node, new(_disk, node.Options)), isStalled: () => false);
         using var part = new MemoryStream(await BytesAsync(state), 0, 150_000);
         Assert.False(await exchange.ReceiveAsync(new Message(2, 1, 1, MessageBody.NewInstallSnapshot(state.Mark)), part, CancellationToken.None));
 

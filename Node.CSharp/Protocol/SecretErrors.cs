@@ -1,0 +1,48 @@
+using System.Text;
+using Grpc.Core;
+using Kv.Core.Mvcc;
+
+namespace Kv.Node.Protocol;
+
+/// <summary>The errors of secrets. None of them contains a value.</summary>
+internal static class SecretErrors
+{
+    private const int KeyBytesShown = 200;
+
+    public static EtcdException DataKeyChanged =>
+        new(StatusCode.Aborted, "etcdserver: the data key was replaced at the same time; repeat the command");
+
+    public static EtcdException Damaged => new(StatusCode.DataLoss, "etcdserver: the secret is damaged");
+
+    public static EtcdException DataKeyNotStored =>
+        new(StatusCode.Unavailable, "etcdserver: this member cannot store a data key; see its log");
+
+    /// <summary>Another member may have the key, so clients try those.</summary>
+    public static EtcdException DataKeyMissing(string id) =>
+        new(StatusCode.Unavailable, $"etcdserver: this member lacks the data key {id}; see its status");
+
+    public static EtcdException TooManyDataKeys(int limit) =>
+        new(StatusCode.FailedPrecondition, $"etcdserver: the cluster has the maximum of {limit} data keys");
+
+    /// <param name="reason">Which member prevents secrets.</param>
+    public static EtcdException NotEnabled(string reason) => new(
+        StatusCode.Unimplemented, $"etcdserver: secrets need Kv 0.8.0 or later on every member, but {reason}");
+
+    /// <param name="part">What exceeds the limit, as the subject of a sentence.</param>
+    /// <param name="limit">The limit with its unit.</param>
+    public static EtcdException TooLarge(string part, string limit) =>
+        new(StatusCode.InvalidArgument, $"etcdserver: {part} exceeds the limit of {limit}");
+
+    /// <summary>Returns the error of a put that breaks the rules for secrets.</summary>
+    /// <param name="key">Empty if it is not known.</param>
+    public static EtcdException OfPut(StoreError error, ReadOnlySpan<byte> key)
+    {
+        var shown = Encoding.UTF8.GetString(key[..Math.Min(key.Length, KeyBytesShown)]);
+        var subject = key.IsEmpty ? "a key" : $"the key '{shown}'";
+        var message = error == StoreError.IsSecret
+            ? $"{subject} is a secret, and cannot get a plain value: write a secret, or remove the key first"
+            : $"{subject} cannot get this version of a secret: the version is destroyed, belongs to another "
+                + "cluster, or is not the current value of a key that you may read";
+        return new(StatusCode.FailedPrecondition, "etcdserver: " + message);
+    }
+}

@@ -1,0 +1,40 @@
+using System.Text;
+
+namespace Kv.Node.Storage;
+
+/// <summary>The format of a file with data keys: one line for each key, with its id and its bytes in Base64.
+/// The id depends on the bytes, so it also serves as their checksum.</summary>
+internal static class DataKeyText
+{
+    private const string Heading = "# The data keys of Kv's secrets. Keep this file private.\n";
+
+    public static string NameOf(ulong id) => $"{id:x16}";
+
+    public static byte[] Format(IEnumerable<byte[]> keys) =>
+        Encoding.ASCII.GetBytes(Heading + string.Concat(keys.Select(key => LineOf(key) + "\n")));
+
+    /// <exception cref="FormatException">A line is not a data key.</exception>
+    public static List<byte[]> Parse(string text)
+    {
+        List<byte[]> keys = [];
+        foreach (var (index, line) in text.Split('\n', StringSplitOptions.TrimEntries).Index())
+        {
+            if (line is "" or ['#', ..])
+            {
+                continue;
+            }
+
+            var key = new byte[Cipher.KeyBytes];
+            if (!Convert.TryFromBase64String(line.Split(' ')[^1], key, out _) || line != LineOf(key))
+            {
+                throw new FormatException($"line {index + 1} is not a data key");
+            }
+
+            keys.Add(key);
+        }
+
+        return keys;
+    }
+
+    private static string LineOf(byte[] key) => $"{NameOf(Cipher.IdOf(key))} {Convert.ToBase64String(key)}";
+}
