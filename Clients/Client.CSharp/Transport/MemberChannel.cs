@@ -193,6 +193,11 @@ internal sealed class MemberChannel : IMemberLink
             TxnRequest txn => Send(Rpc.Txn, txn.ToWire(), Wire.ToCore),
             ApplyRequest change => Send(Rpc.Apply, change.ToWire(), Wire.ToCore),
             ChangeListRequest list => Send(Rpc.List, list.ToWire(), Wire.ToCore),
+            StoreSecretsRequest store => Send(Rpc.StoreSecrets, store.ToWire(), SecretWire.ToCore),
+            ReadSecretsRequest read => Send(Rpc.ReadSecrets, read.ToWire(), SecretWire.ToCore),
+            ClearSecretsRequest clear => Send(Rpc.ClearSecrets, clear.ToWire(), SecretWire.ToCore),
+            ReplaceDataKeyRequest => Send(Rpc.ReplaceDataKey, new(), SecretWire.ToCore),
+            SaveDataKeysRequest => Send(Rpc.SaveDataKeys, new(), SecretWire.ToCore),
             LeaseCheckRequest check => Send(
                 Rpc.LeaseTimeToLive, new() { ID = check.Id },
                 lease => LeaseOf(lease.Header, lease.ID, lease.TTL)),

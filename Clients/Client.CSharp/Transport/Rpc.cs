@@ -4,6 +4,7 @@ using Google.Protobuf;
 using Grpc.Core;
 using Kv.Node.Protos;
 using Changes = Kv.Node.Protos.Changes;
+using Secrets = Kv.Node.Protos.Secrets;
 using Kv.Node.Protos.Health;
 
 namespace Kv.Client.Transport;
@@ -24,6 +25,22 @@ internal static class Rpc
 
     public static Method<Changes.ApplyRequest, TxnResponse> Apply => Get(ref field, "kvpb.Changes");
     public static Method<Changes.ListRequest, Changes.ListResponse> List => Get(ref field, "kvpb.Changes");
+
+    public static Method<Secrets.StoreSecretsRequest, Secrets.StoreSecretsResponse> StoreSecrets =>
+        Get(ref field, "kvpb.Secrets", name: "Store");
+
+    public static Method<Secrets.ReadSecretsRequest, Secrets.ReadSecretsResponse> ReadSecrets =>
+        Get(ref field, "kvpb.Secrets", name: "Read");
+
+    public static Method<Secrets.ClearSecretsRequest, Secrets.ClearSecretsResponse> ClearSecrets =>
+        Get(ref field, "kvpb.Secrets", name: "Clear");
+
+    public static Method<Secrets.ReplaceDataKeyRequest, Secrets.ReplaceDataKeyResponse> ReplaceDataKey =>
+        Get(ref field, "kvpb.Secrets");
+
+    public static Method<Secrets.SaveDataKeysRequest, Secrets.SaveDataKeysResponse> SaveDataKeys =>
+        Get(ref field, "kvpb.Secrets");
+
     public static Method<WatchRequest, WatchResponse> Watch => Get(ref field, "etcdserverpb.Watch", MethodType.DuplexStreaming);
 
     public static Method<LeaseGrantRequest, LeaseGrantResponse> LeaseGrant => Get(ref field, "etcdserverpb.Lease");

@@ -26,6 +26,9 @@ internal static class RequestSubject
         DeleteRangeRequest delete => [KeyBytes.Describe(delete.Key, delete.RangeEnd)],
         WatchCreateRequest watch => [KeyBytes.Describe(watch.Key, watch.RangeEnd)],
         ChangeListRequest list => [KeyBytes.Describe(list.Key, list.RangeEnd)],
+        StoreSecretsRequest store => store.Secrets.Select(secret => KeyBytes.Describe(secret.Key, null)),
+        ReadSecretsRequest read => read.Keys.Select(key => KeyBytes.Describe(key, null)),
+        ClearSecretsRequest clear => [KeyBytes.Describe(clear.Key, clear.RangeEnd)],
         TxnRequest txn => Operations(txn).SelectMany(Of)
             .Concat(txn.Compare.Select(compare => KeyBytes.Describe(compare.Key, compare.RangeEnd))),
         LeaseGrantRequest { Id: not 0 } grant => [Lease(grant.Id)],

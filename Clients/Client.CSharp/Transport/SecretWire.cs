@@ -1,0 +1,46 @@
+using Kv.Client.Core.Messages;
+using Proto = Kv.Node.Protos.Secrets;
+
+namespace Kv.Client.Transport;
+
+/// <summary>Like <see cref="Wire"/>, for the service for secrets.</summary>
+internal static class SecretWire
+{
+    public static Proto.StoreSecretsRequest ToWire(this StoreSecretsRequest store) =>
+        new() { Secrets = { store.Secrets.Select(ToWire) } };
+
+    public static Proto.ReadSecretsRequest ToWire(this ReadSecretsRequest read) =>
+        new() { Keys = { read.Keys.Select(Wire.ToWire) } };
+
+    public static Proto.ClearSecretsRequest ToWire(this ClearSecretsRequest clear) =>
+        new() { Key = clear.Key.ToWire(), RangeEnd = clear.RangeEnd.ToWire() };
+
+    public static StoreSecretsResponse ToCore(Proto.StoreSecretsResponse stored) =>
+        new() { Header = stored.Header.ToCore(), References = [.. stored.References.Select(Wire.ToCore)] };
+
+    public static ReadSecretsResponse ToCore(Proto.ReadSecretsResponse read) =>
+        new() { Header = read.Header.ToCore(), Secrets = [.. read.Secrets.Select(ToCore)] };
+
+    public static ClearSecretsResponse ToCore(Proto.ClearSecretsResponse cleared) =>
+        new() { Header = cleared.Header.ToCore(), Destroyed = cleared.Destroyed, Keys = cleared.Keys };
+
+    public static ReplaceDataKeyResponse ToCore(Proto.ReplaceDataKeyResponse replaced) =>
+        new() { Header = replaced.Header.ToCore(), DataKey = replaced.DataKey, Versions = replaced.Versions };
+
+    public static SaveDataKeysResponse ToCore(Proto.SaveDataKeysResponse saved) =>
+        new() { Header = saved.Header.ToCore(), File = saved.File.ToCore() };
+
+    private static Proto.NewSecret ToWire(NewSecret secret) =>
+        new() { Key = secret.Key.ToWire(), Value = secret.Value.ToWire(), Type = secret.Type };
+
+    private static StoredSecret ToCore(Proto.Secret secret) => new()
+    {
+        Key = secret.Key.ToCore(),
+        Reference = secret.Reference.ToCore(),
+        Value = secret.Value.ToCore(),
+        Type = secret.Type,
+        ModRevision = secret.ModRevision,
+        Version = secret.Version,
+        IsLost = secret.IsLost,
+    };
+}

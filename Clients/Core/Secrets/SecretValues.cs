@@ -1,0 +1,24 @@
+using System.Text;
+
+namespace Kv.Client.Core;
+
+/// <summary>The value of a secret's key is a reference to its version. Only <see cref="SecretClient"/> gets
+/// the text.</summary>
+internal static class SecretValues
+{
+    public const int BytesMax = 512 << 10;
+
+    /// <summary>The type of a secret whose bytes are UTF-8.</summary>
+    public const string Text = "text";
+
+    public const string Bytes = "bytes";
+
+    private const int IdDigits = 32;
+
+    private static readonly byte[] Prefix = Encoding.ASCII.GetBytes("kv-secret:");
+
+    public static bool IsReference(byte[]? value) =>
+        value?.Length == Prefix.Length + IdDigits
+        && KeyBytes.Begins(value, Prefix)
+        && value.Skip(Prefix.Length).All(digit => (char)digit is (>= '0' and <= '9') or (>= 'a' and <= 'f'));
+}
