@@ -7,6 +7,7 @@
 #   scripts/simulate.sh --backup [--seeds N] [--from S]          months of a backup with outages, clock jumps, new keys and lost objects
 #   scripts/simulate.sh --join [--seeds N] [--from S]            machines that join, with wipes and a crash at each step
 #   scripts/simulate.sh --space [--seeds N] [--from S]           members with unequal disks, which fill up and have to recover
+#   scripts/simulate.sh --secrets [--seeds N] [--from S]         secrets and new data keys, with all faults and with joins
 #   scripts/simulate.sh --mutants [--seeds N]                    planted bugs, and the number of seeds to find each
 #   scripts/simulate.sh --mutant NAME [--from S]                 with one planted bug of tests/Simulation/Mutants/Bugs
 #   scripts/simulate.sh --core [--seeds N] [--from S]            only Raft cores (tests/Simulation/Core.Simulation)

@@ -6,12 +6,12 @@ namespace Kv.Node.Storage;
 /// The id depends on the bytes, so it also serves as their checksum.</summary>
 internal static class DataKeyText
 {
-    private const string Heading = "# The data keys of Kv's secrets. Keep this file private.\n";
+    private const string Heading = "# The data keys of Kv's secrets. Keep this file private.";
 
     public static string NameOf(ulong id) => $"{id:x16}";
 
-    public static byte[] Format(IEnumerable<byte[]> keys) =>
-        Encoding.ASCII.GetBytes(Heading + string.Concat(keys.Select(key => LineOf(key) + "\n")));
+    public static byte[] Format(IEnumerable<byte[]> keys) => Encoding.ASCII.GetBytes(
+        string.Concat(keys.Select(LineOf).Prepend(Heading).Select(line => line + "\n")));
 
     /// <exception cref="FormatException">A line is not a data key.</exception>
     public static List<byte[]> Parse(string text)
@@ -19,7 +19,7 @@ internal static class DataKeyText
         List<byte[]> keys = [];
         foreach (var (index, line) in text.Split('\n', StringSplitOptions.TrimEntries).Index())
         {
-            if (line is "" or ['#', ..])
+            if (line is "" or Heading)
             {
                 continue;
             }

@@ -7,7 +7,7 @@ internal static class Program
 {
     private const string Usage = """
         usage: simulate [--seeds N] [--from S] [--threads T] [--lines L] [--record DIR]
-                        [--etcd | --backup | --join | --space]
+                        [--etcd | --backup | --join | --space | --secrets]
           --seeds N       number of seeds to run (default 1000)
           --from S        first seed (default: from the clock)
           --threads T     number of seeds to run in parallel (default: one per processor)
@@ -17,6 +17,7 @@ internal static class Program
           --backup        simulate months of a backup with outages, clock jumps, new keys and lost objects
           --join          simulate machines that join, lose their disks, and crash at each step of a join
           --space         simulate members with unequal disks, which fill up and have to recover
+          --secrets       simulate secrets and new data keys, with all faults and with joins
         """;
 
     public static int Main(string[] words)

@@ -77,6 +77,15 @@ public sealed class SimulationTests(ITestOutputHelper output)
         Assert.Equal(1, MustPass([swarm]).CountOf($"forwarding with {fault}"));
     }
 
+    [Fact]
+    [Trait("Tier", "extended")]
+    public void No_member_loses_a_secret_while_data_keys_are_created_and_replaced()
+    {
+        var total = MustPass(Enumerable.Range(1, 24).Select(seed => SwarmOptions.OfSecrets((ulong)seed)));
+        string[] events = ["secrets written", "secrets read", "versions destroyed", "data keys replaced"];
+        Assert.All(events, what => Assert.InRange(total.CountOf(what), 50, int.MaxValue));
+    }
+
     public static TheoryData<string> Hardships => [.. Enum.GetNames<Hardship>()[1..]];
 
     [Theory]

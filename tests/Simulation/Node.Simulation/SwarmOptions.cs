@@ -197,6 +197,8 @@ internal sealed record SwarmOptions
 
     public ForwardingFault ForwardingFault { get; init; }
 
+    public int SecretUsers { get; init; }
+
     public int Keys { get; init; } = 5;
 
     public int ValueBytes { get; init; } = 16;
@@ -250,6 +252,15 @@ internal sealed record SwarmOptions
             ThinkMax = chance.Pick([VirtualTime.Second / 2, VirtualTime.Second]),
         };
     }
+
+    /// <summary>The options of a seed for a cluster with secrets. Every fourth has joins and wiped machines.
+    /// As in a real node, references are too small to move to files.</summary>
+    public static SwarmOptions OfSecrets(ulong seed) => (seed % 4 == 0 ? OfJoin(seed) : OfFaults(seed)) with
+    {
+        SecretUsers = 3,
+        Writers = 1,
+        LargeValueBytes = 100,
+    };
 
     /// <summary>The options of a seed for a cluster with a backup. Most last for months. Every tenth has all faults of the other
     /// simulations instead, and its members are often killed while they upload.</summary>

@@ -72,6 +72,16 @@ public sealed class AuthWalkTests(ITestOutputHelper output)
         ("Changes/List", ListAll(revision: 2, isWhole: true), Root),
         ("Changes/List", ListAll(revision: 3, isWhole: false), Readers),
         ("Changes/List", ListAll(revision: 3, isWhole: true), Readers),
+        ("Secrets/Store", StoreSecrets(Key), Writers),
+        ("Secrets/Store", StoreSecrets(Key, Other), Root),
+        ("Secrets/Store", StoreSecrets(), Users),
+        ("Secrets/Read", new Protos.Secrets.ReadSecretsRequest { Keys = { Key } }, Readers),
+        ("Secrets/Read", new Protos.Secrets.ReadSecretsRequest { Keys = { Key, Other } }, Root),
+        ("Secrets/Read", new Protos.Secrets.ReadSecretsRequest(), Users),
+        ("Secrets/Clear", new Protos.Secrets.ClearSecretsRequest { Key = Key }, Writers),
+        ("Secrets/Clear", new Protos.Secrets.ClearSecretsRequest { Key = Key, RangeEnd = Zero() }, Root),
+        ("Secrets/ReplaceDataKey", new Protos.Secrets.ReplaceDataKeyRequest(), Root),
+        ("Secrets/SaveDataKeys", new Protos.Secrets.SaveDataKeysRequest(), Root),
         ("Health/Check", new Protos.Health.HealthCheckRequest(), Everybody),
         ("Health/Watch", new Protos.Health.HealthCheckRequest(), Everybody),
         ("Watch/Watch", Watch(new WatchCreateRequest { Key = Key }), Readers),
@@ -349,6 +359,9 @@ public sealed class AuthWalkTests(ITestOutputHelper output)
             return (int)response.StatusCode;
         }
     }
+
+    private static Protos.Secrets.StoreSecretsRequest StoreSecrets(params ByteString[] keys) =>
+        new() { Secrets = { keys.Select(key => new Protos.Secrets.NewSecret { Key = key }) } };
 
     private static async Task SeedUsersAsync(string url)
     {

@@ -19,6 +19,8 @@ internal sealed class Observers(World world)
 
     public AbandonedRequests AbandonedRequests { get; } = new(world);
 
+    public SecretSafety Secrets { get; } = new();
+
     /// <summary>Null in a run without joins.</summary>
     public JoinSafety? Joins { get; } = world.Swarm.Joins ? new(world) : null;
 
@@ -42,6 +44,7 @@ internal sealed class Observers(World world)
             Joins?.OnStarted(member, engine.Context.ClusterId);
             _persistent.OnStarted(member, engine.Raft.State.Status.Term);
             _states.OnStarted(member, engine.Store.State);
+            SecretSafety.OnState(member, engine.Store.State);
         });
         engine.Applier.Published += batch =>
         {
@@ -97,6 +100,7 @@ internal sealed class Observers(World world)
         foreach (var member in members)
         {
             Guard(member, () => _states.OnConverged(member));
+            Guard(() => Secrets.OnConverged(member));
         }
     }
 
@@ -111,6 +115,7 @@ internal sealed class Observers(World world)
             Ledger.OnPublished(state);
             Retention?.OnPublished(state);
             _states.OnPublished(member, state);
+            SecretSafety.OnState(member, state);
         });
     }
 

@@ -3,6 +3,7 @@ using Kv.Node.Api.Grpc;
 using Kv.Node.Api.Kv;
 using Kv.Node.Api.Lease;
 using Kv.Node.Api.Responses;
+using Kv.Node.Api.Secrets;
 using Kv.Node.Api.Watch;
 using Kv.Node.Engine;
 using Kv.Node.Options;
@@ -21,6 +22,7 @@ internal sealed class NodeServices
         Kv = new KvCalls(engine.Store, engine.Context, Headers, loader, options);
         Changes = new ChangeCalls(
             engine.Store, engine.Context, engine.ChangeSupport, Headers, loader, engine.RevisionTimes);
+        Secrets = new SecretCalls(engine.Store, engine.Secrets, Headers, loader);
         Leases = new LeaseCalls(engine.Store, engine.Leases, Headers);
         WatchSettings = WatchSettings.Of(options) with
         {
@@ -47,6 +49,8 @@ internal sealed class NodeServices
     public KvCalls Kv { get; }
 
     public ChangeCalls Changes { get; }
+
+    public SecretCalls Secrets { get; }
 
     public LeaseCalls Leases { get; }
 

@@ -242,6 +242,7 @@ internal sealed class SimMember
     {
         var host = new HostServices(Clock, process, _chance.Fork())
         {
+            FillSecretly = _chance.NextBytes,
             CheckHeap = () => new HeapAdvice(Defragment: true, SlowDown: Clock.GetUtcNow().Second % 10 == 9),
         };
         var questions = new MemberQuestions(_world, this, process);

@@ -38,6 +38,12 @@ internal sealed class MemberQuestions(World world, SimMember self, SimProcess pr
             return new(PeerOutcome.Unsupported);
         }
 
+        // In the other runs, members act like those of the previous release.
+        if (ReferenceEquals(request, PeerCatalog.DataKeys) && world.Swarm.SecretUsers == 0)
+        {
+            return new(PeerOutcome.Unsupported);
+        }
+
         if (ReferenceEquals(request, PeerCatalog.Position))
         {
             world.Observers.Statistics.Count("positions requested");

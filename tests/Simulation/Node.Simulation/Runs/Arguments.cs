@@ -24,6 +24,9 @@ internal sealed record Arguments
     /// <summary>Simulate members with unequal disks.</summary>
     public bool FillsDisks { get; init; }
 
+    /// <summary>Simulate clients that use secrets.</summary>
+    public bool HasSecrets { get; init; }
+
     /// <summary>The directory for a recording; null for none.</summary>
     public string? Recording { get; init; }
 
@@ -41,6 +44,7 @@ internal sealed record Arguments
                 "--backup" => arguments with { HasBackup = true },
                 "--join" => arguments with { Joins = true },
                 "--space" => arguments with { FillsDisks = true },
+                "--secrets" => arguments with { HasSecrets = true },
                 "--seeds" when int.TryParse(value, CultureInfo.InvariantCulture, out var seeds) => arguments with { Seeds = seeds },
                 "--from" when ulong.TryParse(value, CultureInfo.InvariantCulture, out var from) => arguments with { From = from },
                 "--threads" when int.TryParse(value, CultureInfo.InvariantCulture, out var threads) => arguments with { Threads = threads },
@@ -53,7 +57,7 @@ internal sealed record Arguments
                 return null;
             }
 
-            i += words[i] is "simulate" or "--etcd" or "--backup" or "--join" or "--space" ? 0 : 1;
+            i += words[i] is "simulate" or "--etcd" or "--backup" or "--join" or "--space" or "--secrets" ? 0 : 1;
             arguments = next;
         }
 
@@ -65,5 +69,6 @@ internal sealed record Arguments
         : HasBackup ? SwarmOptions.OfBackup(seed)
         : Joins ? SwarmOptions.OfJoin(seed)
         : FillsDisks ? SwarmOptions.OfSpace(seed)
+        : HasSecrets ? SwarmOptions.OfSecrets(seed)
         : SwarmOptions.Of(seed);
 }

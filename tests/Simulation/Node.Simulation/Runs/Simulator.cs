@@ -116,7 +116,8 @@ internal static class Simulator
     public static string Explain(SwarmOptions swarm, int lines = LinesShown)
     {
         var (seed, result) = (swarm.Seed, Run(swarm, lines));
-        var mode = swarm.EtcdMembers > 0 ? "--etcd " : swarm.HasBackup ? "--backup " : swarm.Joins ? "--join "
+        var mode = swarm.SecretUsers > 0 ? "--secrets "
+            : swarm.EtcdMembers > 0 ? "--etcd " : swarm.HasBackup ? "--backup " : swarm.Joins ? "--join "
             : swarm.DiskSizes.Length > 0 ? "--space " : "";
         return result.Broken is null
             ? $"seed {seed} passes"

@@ -20,6 +20,7 @@ internal sealed class ClientGroup
         Add(swarm.LeaseHolders, number => new LeaseHolder(world, _history, number));
         Add(swarm.Lockers, number => new Locker(world, _history, number, _locks));
         Add(swarm.Changers, number => new Changer(world, _history, number));
+        Add(swarm.SecretUsers, number => new SecretUser(world, _history, number));
         Add(swarm.CompactPermille > 0 ? 1 : 0, number => new Compactor(world, _history, number));
     }
 

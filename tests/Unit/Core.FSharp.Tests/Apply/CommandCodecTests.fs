@@ -9,6 +9,7 @@ open Kv.Core
 open Kv.Core.Tests
 open Kv.Core.Mvcc
 open Kv.Core.Changes
+open Kv.Core.Secrets
 open Kv.Core.Apply
 open Kv.Core.V2
 open Kv.Core.Auth
@@ -123,6 +124,11 @@ let commands: Command list =
         Command.LeaveEtcd
         Command.EnableChanges
         Command.RaiseRevision 32_000_000_000_000L
+        let version = SecretVersion(Guid "00112233-4455-6677-8899-aabbccddeeff", 7UL, [| 1uy |])
+        Command.Secret(SecretChange.UseKey 7UL)
+        Command.Secret(SecretChange.Add([| Text.bytes "k" |], [| version |]))
+        Command.Secret(SecretChange.Encrypt [| version |])
+        Command.Secret(SecretChange.Clear(Text.bytes "a", Text.bytes "b"))
         Command.TokenEnd(EndedToken("u", "digest", 1_700_000_300L), 1_700_000_000L)
         Command.Change(
             ChangeRequest(

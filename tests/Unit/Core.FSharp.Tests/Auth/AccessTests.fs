@@ -10,6 +10,7 @@ open Kv.Core.Raft
 open Kv.Core.Mvcc
 open Kv.Core.Auth
 open Kv.Core.Changes
+open Kv.Core.Secrets
 open Kv.Core.Apply
 open Kv.Core.Tests.Reference
 
@@ -26,6 +27,7 @@ let private edgeLease = 7L
 let private secured: StoreState =
     let store = TestStore()
     store.Run Command.EnableChanges
+    store.Run(Command.Secret(SecretChange.UseKey 1UL))
 
     for lease, keys in
         [
@@ -176,6 +178,22 @@ let private changeCases: Case<Command> list = [
     yield! placed "in a change" (fun one -> change [] [ "y", ""; one ] [] []) counts
 ]
 
+let private addSecrets (last: string) =
+    let version (number: int) =
+        SecretVersion(Guid(number, 0s, 0s, Array.zeroCreate<byte> 8), 1UL, [||])
+
+    let keys = [| Text.bytes "y"; Text.bytes last |]
+    Command.Secret(SecretChange.Add(keys, [| version 1; version 2 |]))
+
+let private clearSecrets (key: string) (rangeEnd: string) =
+    Command.Secret(SecretChange.Clear(Text.bytes key, Text.bytes rangeEnd))
+
+let private secretCases: Case<Command> list = [
+    "the key of a new secret", addSecrets "c", addSecrets "b"
+    "the key of cleared secrets", clearSecrets "c" "", clearSecrets "b" ""
+    "the end of cleared secrets", clearSecrets "a" "b", clearSecrets "a" "c"
+]
+
 let private forUsers = [
     txn [] [] []
     change [] [] [] []
@@ -193,6 +211,8 @@ let private forRoot = [
     Command.AlarmClear(7UL<node>, AlarmKind.NoSpace)
     Command.Downgrade "3.5.0"
     Command.Auth AuthChange.Disable
+    Command.Secret(SecretChange.UseKey 2UL)
+    Command.Secret(SecretChange.Encrypt [||])
 ]
 
 /// Only members propose these commands.
@@ -240,6 +260,9 @@ let ``a write or a transaction is denied for each missing permission`` () =
 
 [<Fact>]
 let ``a change is denied for each missing permission`` () = assertCases apply changeCases
+
+[<Fact>]
+let ``storing or clearing a secret needs write permission`` () = assertCases apply secretCases
 
 [<Fact>]
 let ``the rules of a recent etcd deny each missing permission`` () =

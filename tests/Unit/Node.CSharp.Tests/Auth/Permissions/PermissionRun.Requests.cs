@@ -8,6 +8,7 @@ using Kv.Node.Protos;
 using Kv.Node.Protos.Changes;
 using Kv.Node.Protos.Elections;
 using Kv.Node.Protos.Locks;
+using Kv.Node.Protos.Secrets;
 using Xunit;
 using static Kv.Node.Tests.Grpc.Requests;
 
@@ -24,6 +25,7 @@ internal sealed partial class PermissionRun
         TxnAsync, TxnAsync, TxnAsync, TxnAsync, TxnAsync, TxnAsync, WatchAsync, WatchAsync,
         RevokeAsync, KeepAliveAsync, TimeToLiveAsync, ListLeasesAsync, LockAsync, CampaignAsync,
         ReleaseAsync, LeaderAsync, RootCallAsync, ConsoleAsync, ApplyAsync, ApplyAsync, ListChangesAsync,
+        SecretsAsync,
     ];
 
     private static IEnumerable<ByteString> KeysInJson(JsonNode? node) => node switch
@@ -84,6 +86,18 @@ internal sealed partial class PermissionRun
             Assert.All((await call).Changes, change =>
                 Assert.True(change.Events.Count > 0 && change.User is (User or "root"), Position));
         }
+    }
+
+    private async Task SecretsAsync()
+    {
+        var (key, end) = _random.Interval();
+        var (secrets, other) = (_user.Secrets, _random.Put().Key);
+        StoreSecretsRequest store = new() { Secrets = { new NewSecret { Key = other } } };
+        await CheckAsync("Store of secrets", store, _model.MayWrite(other), secrets.StoreAsync(store));
+        ReadSecretsRequest read = new() { Keys = { other } };
+        await CheckAsync("Read of secrets", read, _model.MayRead(other), secrets.ReadAsync(read));
+        ClearSecretsRequest clear = new() { Key = key, RangeEnd = end };
+        await CheckAsync("Clear of secrets", clear, _model.MayWrite(key, end), secrets.ClearAsync(clear));
     }
 
     private async Task RevokeAsync()

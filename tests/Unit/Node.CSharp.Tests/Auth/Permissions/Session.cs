@@ -18,6 +18,8 @@ internal sealed class Session(RunningNode node, string? token) : Interceptor
 
     public Protos.Changes.Changes.ChangesClient Changes => new(Invoker);
 
+    public Protos.Secrets.Secrets.SecretsClient Secrets => new(Invoker);
+
     public Lease.LeaseClient Leases => new(Invoker);
 
     public Protos.Watch.WatchClient Watches => new(Invoker);
