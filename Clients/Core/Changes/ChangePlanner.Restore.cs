@@ -25,6 +25,7 @@ internal sealed partial class ChangePlanner
         var compared = await ComparedKeys.ReadAsync(_reader, [range], [], IsCompared).ConfigureAwait(false);
         var differences = Difference.Pairs(compared.Rows, earlier)
             .Where(one => one.Before is null || IsSelected(one.Before))
+            .Where(one => !IsExcluded(one.Before) && !IsExcluded(one.After))
             .Where(one => one.ChangesValue || one.Before!.Lease != one.After!.Lease)
             .Where(one => one.After is not null || !(one.HadLease || restore.IsIncomplete))
             .ToList();
@@ -47,8 +48,10 @@ internal sealed partial class ChangePlanner
 
         bool IsSelected(KeyValue row) => isNamed || !OwnKeys.Contains(row);
 
-        bool IsCompared(KeyValue row) =>
-            IsSelected(row) && (isNamed || row.Lease == 0 || changesKind.Contains(NameOf(row)));
+        bool IsExcluded(KeyValue? row) => restore.ExcludesSecrets && IsSecret(row);
+
+        bool IsCompared(KeyValue row) => IsSelected(row) && !IsExcluded(row)
+            && (isNamed || row.Lease == 0 || changesKind.Contains(NameOf(row)));
     }
 
     private async Task<KeyChange> UndoAsync(UndoIntent undo)

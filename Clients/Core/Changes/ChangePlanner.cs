@@ -3,14 +3,22 @@ using Kv.Client.Core.Messages;
 namespace Kv.Client.Core;
 
 /// <summary>Turns the intent of a command into its change, for all clients. A plan covers everything that
-/// was asked for, or fails. It removes keys only if the intent says so, leaves out Kv's own keys, and lists
-/// the keys that it has compared, which must not change before the write.</summary>
+/// was asked for, or fails. It removes keys only if the intent says so, leaves out Kv's own keys, gives no
+/// secret a plain value, and lists the keys that it has compared, which must not change before the
+/// write.</summary>
 /// <param name="revision">The revision to read; 0 for the newest. A planner makes one plan.</param>
 internal sealed partial class ChangePlanner(ClusterClient client, Call call, long revision = 0)
 {
     private readonly KeyReader _reader = new(client, call, revision);
 
-    public Task<KeyChange> PlanAsync(Intent intent) => intent switch
+    public async Task<KeyChange> PlanAsync(Intent intent)
+    {
+        var change = await ChangeOfAsync(intent).ConfigureAwait(false);
+        RequireSecretsStay(change.Differences);
+        return change;
+    }
+
+    private Task<KeyChange> ChangeOfAsync(Intent intent) => intent switch
     {
         SyncIntent sync => SyncAsync(sync),
         ImportIntent import => ImportAsync(import),
@@ -23,6 +31,8 @@ internal sealed partial class ChangePlanner(ClusterClient client, Call call, lon
     };
 
     private static string NameOf(KeyValue row) => KvText.Decode(row.Key);
+
+    private static bool IsSecret(KeyValue? row) => SecretValues.IsReference(row?.Value);
 
     private static RangeRequest Named(KeyValue row) => new() { Key = row.Key };
 
@@ -62,7 +72,7 @@ internal sealed partial class ChangePlanner(ClusterClient client, Call call, lon
             }
 
             var isSelected = sync.Folder is not null || shape?.Replaces(name) == true;
-            return isSelected && (row.Lease == 0 || sync.IncludesLeased) && !OwnKeys.Contains(row);
+            return isSelected && SyncIntent.MayRemove(row, sync.IncludesLeased);
         }
 
         // An expiring key differs even with the same value, because the synced key is permanent.
@@ -75,8 +85,8 @@ internal sealed partial class ChangePlanner(ClusterClient client, Call call, lon
     {
         var (wanted, shape) = (WithoutOwnKeys(import.Rows), import.Shape);
         HashSet<string> names = [.. wanted.Select(NameOf)];
-        var named = wanted.Select(Named).Concat(shape?.ReplacedRanges() ?? [])
-            .Select(range => range with { KeysOnly = true });
+        // Only the stored value shows that a key is a secret.
+        var named = wanted.Select(Named).Concat(shape?.ReplacedRanges() ?? []);
         var compared = await ComparedKeys
             .ReadAsync(_reader, [], [.. named], row => names.Contains(NameOf(row)) || IsReplaced(row))
             .ConfigureAwait(false);
@@ -95,7 +105,8 @@ internal sealed partial class ChangePlanner(ClusterClient client, Call call, lon
         RequireNoLeftovers(pairs, shape);
         return new(pairs) { Compared = compared, OwnKeysLeftOut = leftOut };
 
-        bool IsReplaced(KeyValue row) => row.Lease == 0 && shape?.Replaces(NameOf(row)) == true;
+        bool IsReplaced(KeyValue row) =>
+            row.Lease == 0 && !IsSecret(row) && shape?.Replaces(NameOf(row)) == true;
 
         string? ListOf(KeyValue row) => shape?.ListOf(NameOf(row));
     }
@@ -118,6 +129,21 @@ internal sealed partial class ChangePlanner(ClusterClient client, Call call, lon
             new(FailureKind.NeedsRemoval, RpcCode.FailedPrecondition, message) { Request = leftover });
 
         bool IsReplaced(KeyValue row) => shape.Replaces(NameOf(row)) && !shape.IsSkipped(NameOf(row));
+    }
+
+    /// <summary>The cluster would also refuse the plain value, but only after a review or a plan has shown
+    /// it.</summary>
+    private void RequireSecretsStay(IEnumerable<Difference> differences)
+    {
+        foreach (var (before, after) in differences)
+        {
+            if (IsSecret(before) && after is not null && !IsSecret(after))
+            {
+                var message = $"the key '{NameOf(after)}' is a secret, and cannot get a plain value: leave "
+                    + "the key out, or remove it first";
+                throw client.Fail(FailureKind.Refused, RpcCode.FailedPrecondition, message);
+            }
+        }
     }
 
     private void RequireNoClaims(IEnumerable<Difference> differences)

@@ -19,6 +19,11 @@ internal sealed record SyncIntent(IReadOnlyList<KeyValue> Rows) : Intent
     public bool IncludesLeased { get; init; }
 
     public IFileShape? Shape { get; init; }
+
+    /// <summary>Whether a sync is responsible for a stored key that is not among its rows. Secrets are in no
+    /// file, so they can lie next to the settings, and can be rotated at any time.</summary>
+    public static bool MayRemove(KeyValue row, bool includesLeased) =>
+        (row.Lease == 0 || includesLeased) && !OwnKeys.Contains(row) && !SecretValues.IsReference(row.Value);
 }
 
 /// <summary>Writes all rows, even those that equal the stored keys.</summary>
@@ -38,6 +43,9 @@ internal sealed record RestoreIntent(RangeRequest Range, long Revision) : Intent
 
     /// <summary>Whether the earlier state may lack keys, so that no key must be removed.</summary>
     public bool IsIncomplete { get; init; }
+
+    /// <summary>Whether keys that are secrets, now or in the earlier state, stay as they are.</summary>
+    public bool ExcludesSecrets { get; init; }
 }
 
 /// <summary>Copies or moves keys, with their values and leases.</summary>

@@ -121,8 +121,8 @@ internal sealed class SavedPlan
 
         KeyValue? Find(byte[] key) => compared.RowsIn(new() { Key = key }).FirstOrDefault();
 
-        bool IsCompared(KeyValue row) => names.Contains(KvText.Decode(row.Key))
-            || ((row.Lease == 0 || IncludesLeased) && !OwnKeys.Contains(row));
+        bool IsCompared(KeyValue row) =>
+            names.Contains(KvText.Decode(row.Key)) || SyncIntent.MayRemove(row, IncludesLeased);
     }
 
     private static byte[] Number(long number) => KvText.Encode(number.ToString(CultureInfo.InvariantCulture));
