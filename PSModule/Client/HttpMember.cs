@@ -111,9 +111,14 @@ internal sealed class HttpMember(KvClientOptions options, KvEndpoint endpoint, I
         string path, object? request, Attempt attempt, bool sendsTickets = false)
         where T : class
     {
+        if (request is IConfidential)
+        {
+            options.RequirePrivateForSecrets(endpoint);
+        }
+
         var body = request is null ? null : GatewayJson.Write(request);
         var (elapsed, notes) = (Stopwatch.StartNew(), attempt.Observer as KvCall);
-        notes?.NoteRequest(path, body);
+        notes?.NoteRequest(path, body, isConfidential: request is IConfidential);
         var result = await GuardAsync(path, attempt, async (shared, limit) =>
         {
             using var own = sendsTickets ? _connections.CreateForTickets() : null;

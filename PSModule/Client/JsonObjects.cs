@@ -126,6 +126,7 @@ internal static class JsonObjects
         ulong or BigInteger or float or double or decimal => new JValue(value),
         byte[] bytes => new JValue(Convert.ToBase64String(bytes)),
         SecureString or PSCredential => throw KvValue.Secret(),
+        IHiddenValue hidden => throw hidden.Refusal(),
         _ when KvValue.Text(value) is { } text => new JValue(text),
         _ => null,
     };

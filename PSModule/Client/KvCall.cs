@@ -49,9 +49,9 @@ internal sealed class KvCall(TimeSpan timeout, CancellationToken stop, Action<Kv
     public void Warn(string text) => Add(new(KvNoteKind.Warning, text));
 
     /// <summary>Shows keys on the debug stream, but no values, which may be secret.</summary>
-    public void NoteRequest(string path, byte[]? body)
+    public void NoteRequest(string path, byte[]? body, bool isConfidential)
     {
-        var text = path.StartsWith("/v3/auth/", StringComparison.Ordinal)
+        var text = isConfidential || path.StartsWith("/v3/auth/", StringComparison.Ordinal)
             ? "(secret)"
             : Regex.Replace(Encoding.UTF8.GetString(body ?? []), "(\"value\":\")[^\"]+", "$1***");
         Add(new(KvNoteKind.Debug, $"{path} {text}"));

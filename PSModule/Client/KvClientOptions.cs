@@ -67,16 +67,26 @@ internal sealed class KvClientOptions
     /// <summary>The user of the login; null if there is none, or if it is not known yet.</summary>
     public string? UserName => Credential?.UserName ?? Identity?.Account?.User;
 
-    /// <summary>Allows sending passwords and tokens to other machines without TLS.</summary>
+    /// <summary>Allows sending passwords, tokens and secrets to other machines without TLS.</summary>
     public bool AllowsUnencryptedLogin { get; init; }
+
+    /// <exception cref="KvConnectionException">A secret would cross the network unencrypted.</exception>
+    public void RequirePrivateForSecrets(KvEndpoint endpoint)
+    {
+        if (IsExposed(endpoint))
+        {
+            var refusal = $"a secret would be sent to or from {endpoint.Text} unencrypted. Use https "
+                + "endpoints, or connect with -AllowUnencryptedAuthentication";
+            throw NotProtected(endpoint, refusal, action: null);
+        }
+    }
 
     /// <exception cref="KvConnectionException">The password or token would be sent unencrypted.</exception>
     public void RequirePrivate(KvEndpoint endpoint)
     {
         var refusal = LoginRules.RefuseIdentity(Identity, endpoint.Text, endpoint.IsTls);
         var hasSecret = Credential is not null || Token is not null;
-        if (hasSecret && !AllowsUnencryptedLogin
-            && LoginRules.IsExposed(endpoint.Uri.DnsSafeHost, endpoint.IsTls))
+        if (hasSecret && IsExposed(endpoint))
         {
             var secret = Credential is { } user ? $"the password of '{user.UserName}'" : "the token";
             refusal ??= $"{secret} would be sent to {endpoint.Text} unencrypted";
@@ -84,15 +94,8 @@ internal sealed class KvClientOptions
 
         if (refusal is not null)
         {
-            throw new KvConnectionException(
-                KvErrorId.LoginNotProtected, ErrorCategory.SecurityError, ClientError.Sentence(refusal))
-            {
-                Endpoint = endpoint.Text,
-                EndsCommand = true,
-                RecommendedAction = Identity is null
-                    ? "Use https endpoints, or add -AllowUnencryptedAuthentication."
-                    : null,
-            };
+            const string Action = "Use https endpoints, or add -AllowUnencryptedAuthentication.";
+            throw NotProtected(endpoint, refusal, Identity is null ? Action : null);
         }
     }
 
@@ -108,4 +111,15 @@ internal sealed class KvClientOptions
             return Authorities;
         }
     }
+
+    private static KvConnectionException NotProtected(KvEndpoint endpoint, string why, string? action) =>
+        new(KvErrorId.LoginNotProtected, ErrorCategory.SecurityError, ClientError.Sentence(why))
+        {
+            Endpoint = endpoint.Text,
+            EndsCommand = true,
+            RecommendedAction = action,
+        };
+
+    private bool IsExposed(KvEndpoint endpoint) =>
+        !AllowsUnencryptedLogin && LoginRules.IsExposed(endpoint.Uri.DnsSafeHost, endpoint.IsTls);
 }

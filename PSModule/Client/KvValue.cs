@@ -98,6 +98,7 @@ internal static class KvValue
     {
         null => Refused("The value is null.", "Use an empty string to store an empty value."),
         SecureString or PSCredential => Secret(),
+        IHiddenValue hidden => hidden.Refusal(),
         Array => Refused(
             "The value is an array, which has no single text form.",
             "Join it (-join, or Get-Content -Raw), or use -AsJson."),
@@ -108,11 +109,19 @@ internal static class KvValue
 
     /// <summary>The error for secure strings and credentials, which must not be stored by accident.</summary>
     public static KvValueException Secret() => Refused(
-        "The value is a protected password and cannot be stored directly.",
-        "To store it as plain text, use (New-Object PSCredential x, $value).GetNetworkCredential().Password");
+        "The value is a protected password, which must not become a plain value. To store it as a secret, "
+        + "pass the SecureString itself to Set-KvKey.",
+        "For a PSCredential, pass its property Password.");
 
     private static KvValueException Refused(string why, string action) =>
         new(KvErrorId.ValueNotText, ErrorCategory.InvalidType, why) { RecommendedAction = action };
+}
+
+/// <summary>Stands in for the value of a secret's key.</summary>
+internal interface IHiddenValue
+{
+    /// <summary>Returns the error for any use as a value.</summary>
+    KvValueException Refusal();
 }
 
 /// <summary>The form in which cmdlets emit a stored value.</summary>

@@ -28,8 +28,8 @@ internal sealed class PutQueue(
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
 
     private readonly object _gate = new();
-    private readonly Stack<PutRequest[]> _parts = new();
-    private readonly Queue<(PutRequest[] Puts, KvException Failure)> _failures = new();
+    private readonly Stack<KeyWrite[]> _parts = new();
+    private readonly Queue<(KeyWrite[] Puts, KvException Failure)> _failures = new();
     private PutBatch _next = new(rowsMax);
     private TaskCompletionSource<bool> _due = NewSignal();
     private bool _isSending;
@@ -37,7 +37,7 @@ internal sealed class PutQueue(
 
     /// <summary>Adds a write, and waits while a full transaction is queued. Returns false if the queue is stopped by a failure
     /// that has not been taken.</summary>
-    public bool TryAdd(PutRequest put)
+    public bool TryAdd(KeyWrite put)
     {
         lock (_gate)
         {
@@ -71,7 +71,7 @@ internal sealed class PutQueue(
     }
 
     /// <summary>Takes the next failure with its writes. After the last failure, the remaining writes continue.</summary>
-    public bool TryTakeFailure(out PutRequest[] puts, out KvException? failure)
+    public bool TryTakeFailure(out KeyWrite[] puts, out KvException? failure)
     {
         lock (_gate)
         {
@@ -116,12 +116,18 @@ internal sealed class PutQueue(
         }
     }
 
-    private Task SendAsync(PutRequest[] part) => part.Length == 1
-        ? client.PutAsync(part[0], call)
-        : client.TxnAsync(new() { Success = [.. part.Select(static p => new RequestOp { Put = p })] }, call);
+    private async Task SendAsync(KeyWrite[] part)
+    {
+        var puts = await KeyWrite.PrepareAsync(client.Core, part, call).ConfigureAwait(false);
+        var operations = puts.Select(static put => new RequestOp { Put = put });
+        Task sending = puts.Count == 1
+            ? client.PutAsync(puts[0], call)
+            : client.TxnAsync(new() { Success = [.. operations] }, call);
+        await sending.ConfigureAwait(false);
+    }
 
     /// <summary>Takes the next writes to send; null if there are none.</summary>
-    private async Task<PutRequest[]?> TakeAsync()
+    private async Task<KeyWrite[]?> TakeAsync()
     {
         if (patience > TimeSpan.Zero && Due() is { } due)
         {
@@ -156,7 +162,7 @@ internal sealed class PutQueue(
     private static TaskCompletionSource<bool> NewSignal() => new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     /// <summary>Handles writes that failed together: splits them, retries them, or reports the failure.</summary>
-    private void Handle(PutRequest[] part, KvException failure)
+    private void Handle(KeyWrite[] part, KvException failure)
     {
         lock (_gate)
         {
@@ -179,9 +185,10 @@ internal sealed class PutQueue(
     private static bool IsTooMany(KvException failure) => failure.Message.Contains("too many operations");
 
     /// <summary>True if the server refused the whole request, so that nothing was written, and smaller requests may
-    /// succeed.</summary>
+    /// succeed. One secret is enough for that if it is too large, or if the cluster has no secrets.</summary>
     private static bool IsRefusal(KvException failure) =>
-        !failure.EndsCommand && failure.Failure?.Kind == FailureKind.Refused;
+        failure.Failure?.Kind is FailureKind.Invalid or FailureKind.Unsupported
+        || (!failure.EndsCommand && failure.Failure?.Kind == FailureKind.Refused);
 }
 
 /// <summary>Collects writes for one transaction up to its limits.</summary>
@@ -193,11 +200,11 @@ internal sealed class PutBatch(int rowsMax)
     private readonly HashSet<string> _keys = [];
     private int _bytes;
 
-    public List<PutRequest> Puts { get; } = [];
+    public List<KeyWrite> Puts { get; } = [];
 
     /// <summary>Returns false if the collected writes must be sent first: they have reached the limit or already contain this
     /// key, which a transaction can write only once.</summary>
-    public bool TryAdd(PutRequest put)
+    public bool TryAdd(KeyWrite put)
     {
         var size = put.Key.Length + put.Value.Length;
         if (Puts.Count == rowsMax || (Puts.Count > 0 && _bytes + size > BytesMax) || !_keys.Add(KvText.Decode(put.Key)))

@@ -28,7 +28,7 @@ public static class KvErrorId
     /// <summary>The user has no permission for this request.</summary>
     public const string PermissionDenied = "KvPermissionDenied";
 
-    /// <summary>The connection would send a password or token unencrypted.</summary>
+    /// <summary>The connection would send a password, token or secret unencrypted.</summary>
     public const string LoginNotProtected = "KvLoginNotProtected";
 
     /// <summary>The file of a certificate or its key cannot be used.</summary>
@@ -57,6 +57,12 @@ public static class KvErrorId
 
     /// <summary>The key does not exist.</summary>
     public const string KeyNotFound = "KvKeyNotFound";
+
+    /// <summary>The key is a secret, and the command would treat it as a plain value.</summary>
+    public const string KeyIsSecret = "KvKeyIsSecret";
+
+    /// <summary>The key has no secret to clear, or the version of a secret is not available.</summary>
+    public const string SecretNotFound = "KvSecretNotFound";
 
     /// <summary>The lease does not exist.</summary>
     public const string LeaseNotFound = "KvLeaseNotFound";

@@ -126,6 +126,10 @@ public sealed class KvValueException : KvException
             EndsCommand = endsCommand,
         };
 
+    /// <summary>Creates the error for a secret where a command needs a plain value.</summary>
+    internal static KvValueException Secret(string key, string advice = "Read it with Get-KvSecret.") =>
+        new(KvErrorId.KeyIsSecret, ErrorCategory.InvalidOperation, $"The key '{key}' is a secret. {advice}");
+
     /// <summary>Creates the error for an argument that the cmdlet checks itself.</summary>
     internal static KvValueException InvalidArgument(string message) =>
         new(KvErrorId.ArgumentInvalid, ErrorCategory.InvalidArgument, message) { EndsCommand = true };

@@ -34,6 +34,13 @@ internal static class ServerError
             new KvRevisionException(KvErrorId.RevisionFuture, message),
         KvStatusCode.NotFound when Has(message, "lease") => NotFound(KvErrorId.LeaseNotFound, message),
         KvStatusCode.NotFound when Has(message, "member") => NotFound(KvErrorId.MemberNotFound, message),
+        KvStatusCode.FailedPrecondition when Has(message, "is a secret, and cannot get a plain value") =>
+            new KvValueException(KvErrorId.KeyIsSecret, ErrorCategory.InvalidOperation, message)
+            {
+                RecommendedAction = "To write a secret, pass a SecureString or -Secret to Set-KvKey.",
+            },
+        KvStatusCode.FailedPrecondition when Has(message, "cannot get this version of a secret") =>
+            NotFound(KvErrorId.SecretNotFound, message),
         _ when Has(message, "requested lease not found") => NotFound(KvErrorId.LeaseNotFound, message),
         _ when Has(message, "user name not found") => NotFound(KvErrorId.UserNotFound, message),
         _ when Has(message, "role name not found") => NotFound(KvErrorId.RoleNotFound, message),

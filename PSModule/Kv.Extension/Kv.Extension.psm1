@@ -1,6 +1,6 @@
 # Stores secrets in a cluster. Each secret has two keys: PREFIX/value/NAME for the secret and PREFIX/info/NAME for its
-# type and metadata, so that listing secrets does not read them. Both are JSON and contain the type, since the value
-# alone does not distinguish a string from a SecureString or bytes.
+# type and metadata as JSON, so that listing secrets does not read them. A secret that another client has written as
+# PREFIX/NAME also belongs to the vault. Where the cluster cannot encrypt, the value is JSON with the type.
 #
 # Names ignore case, but keys do not. The keys keep the spelling with which the secret was created.
 #
@@ -17,9 +17,9 @@ function Get-Secret {
 
     try {
         Use-Vault $VaultName $AdditionalParameters {
-            $spelling = Resolve-SecretName "${prefix}value/" $Name
-            $stored = Get-KvKey -LiteralKey "${prefix}value/$spelling" -AsJson -Connection $connection
-            ConvertFrom-StoredSecret $stored.Value
+            $row = Get-KvKey -LiteralKey (Resolve-SecretKey $Name) -AsJson -Connection $connection
+            $stored = if ($row.IsSecret) { Get-KvSecret $row.Key -AsVaultEntry -Connection $connection } else { $row.Value }
+            ConvertFrom-StoredSecret $stored
         }
     }
     catch [Kv.PowerShell.Errors.KvNotFoundException] {
@@ -47,6 +47,13 @@ function Get-SecretInfo {
                 [Microsoft.PowerShell.SecretManagement.SecretInformation]::new(
                     $name, $row.Value.Type, $VaultName, (ConvertFrom-StoredMetadata $row.Value.Metadata))
             }
+            # Only the secret itself has its type, and each read is audited.
+            foreach ($row in Get-SecretRow) {
+                $name = Get-SecretName $row.Key
+                if ($name -notlike $Filter -or $listed.ContainsKey($name)) { continue }
+                $listed[$name] = $name
+                [Microsoft.PowerShell.SecretManagement.SecretInformation]::new($name, 'Unknown', $VaultName, @{})
+            }
         }
     }
     catch { $PSCmdlet.WriteError($_) }
@@ -63,18 +70,21 @@ function Set-Secret {
             foreach ($attempt in 1..100) {
                 $rows = @(Get-KvKey "${prefix}value/" -Prefix -KeysOnly -Connection $connection)
                 if ($spelling = Find-Spelling "${prefix}value/" $Name $rows) {
-                    $guard = New-KvCompare "${prefix}value/$spelling" -Exists
+                    $key = "${prefix}value/$spelling"
+                    $guard = New-KvCompare $key -Exists
+                }
+                elseif ($spelling = Find-Spelling $prefix $Name (Get-OuterSecretRow)) {
+                    $key = "$prefix$spelling"
+                    $guard = New-KvCompare $key -Exists
                 }
                 else {
                     # Any secret that was created after the listing may have this name in another spelling.
-                    $spelling, $newest = $Name, 0L
+                    $spelling, $key, $newest = $Name, "${prefix}value/$Name", 0L
                     foreach ($row in $rows) { $newest = [Math]::Max($newest, $row.CreateRevision) }
                     $guard = New-KvCompare "${prefix}value/" -Prefix -Operator Less -CreateRevision ($newest + 1)
                 }
-                $result = Invoke-KvTransaction -Connection $connection -If $guard -Then @(
-                    New-KvOperation Put "${prefix}value/$spelling" $stored -AsJson
-                    New-KvOperation Put "${prefix}info/$spelling" $info -AsJson)
-                if ($result.Succeeded) { return }
+                $putInfo = New-KvOperation Put "${prefix}info/$spelling" $info -AsJson
+                if (Write-SecretKey $key $stored $guard $putInfo) { return }
             }
             Write-Error "The secret '$Name' was not stored, because other clients kept changing the vault. Try again." -ErrorId KvConflict -Category WriteError
         }
@@ -89,9 +99,16 @@ function Set-SecretInfo {
     try {
         Use-Vault $VaultName $AdditionalParameters {
             $spelling = Resolve-SecretName "${prefix}info/" $Name
-            $row = Get-KvKey -LiteralKey "${prefix}info/$spelling" -AsJson -Connection $connection
-            $info = @{ Type = $row.Value.Type; Metadata = ConvertTo-StoredMetadata $Metadata }
-            Set-KvKey $row.Key $info -AsJson -IfModRevision $row.ModRevision -Connection $connection
+            $type, $revision = 'Unknown', 0
+            if (Test-KvKey -LiteralKey "${prefix}info/$spelling" -Connection $connection) {
+                $row = Get-KvKey -LiteralKey "${prefix}info/$spelling" -AsJson -Connection $connection
+                $type, $revision = $row.Value.Type, $row.ModRevision
+            }
+            else {
+                $spelling = Get-SecretName (Get-KvKey -LiteralKey (Resolve-SecretKey $Name) -KeysOnly -Connection $connection).Key
+            }
+            $info = @{ Type = $type; Metadata = ConvertTo-StoredMetadata $Metadata }
+            Set-KvKey "${prefix}info/$spelling" $info -AsJson -IfModRevision $revision -Connection $connection
         }
     }
     catch { $PSCmdlet.WriteError($_) }
@@ -103,11 +120,14 @@ function Remove-Secret {
 
     try {
         Use-Vault $VaultName $AdditionalParameters {
-            $spelling = Resolve-SecretName "${prefix}info/" $Name
-            $null = Get-KvKey -LiteralKey "${prefix}info/$spelling" -KeysOnly -Connection $connection
+            $key = Resolve-SecretKey $Name
+            $infoKey = "${prefix}info/$(Get-SecretName $key)"
+            if (-not (Test-KvKey -LiteralKey $infoKey -Connection $connection)) {
+                $null = Get-KvKey -LiteralKey $key -KeysOnly -Connection $connection
+            }
             $null = Invoke-KvTransaction -Connection $connection -Then @(
-                New-KvOperation Remove "${prefix}value/$spelling"
-                New-KvOperation Remove "${prefix}info/$spelling")
+                New-KvOperation Remove $key
+                New-KvOperation Remove $infoKey)
         }
     }
     catch { $PSCmdlet.WriteError($_) }
@@ -167,6 +187,50 @@ function Use-Vault([string] $VaultName, [hashtable] $AdditionalParameters, [scri
     & $Action
 }
 
+# Writes a secret and its metadata together. Returns false if the guard does not hold.
+function Write-SecretKey([string] $Key, [hashtable] $Stored, [object] $Guard, [object] $PutInfo) {
+    try {
+        $put = New-KvOperation Put $Key ([Kv.PowerShell.Client.VaultSecret]::FromEntry($Stored))
+        return (Invoke-KvTransaction -Connection $connection -If $Guard -Then $put, $PutInfo).Succeeded
+    }
+    catch [Kv.PowerShell.Errors.KvRequestException] {
+        if ($_.Exception.Code -ne 'Unimplemented') { throw }
+        # SecretManagement may return the parameter as text, and any text would be true.
+        if ("$($AdditionalParameters['AllowPlainText'])" -ne 'true') {
+            $advice = 'To store plain values there, register the vault with the parameter AllowPlainText = $true.'
+            Write-Error "$($_.Exception.Message) $advice" -ErrorId KvRequestRefused -Category NotImplemented
+        }
+    }
+    $put = New-KvOperation Put $Key $Stored -AsJson
+    (Invoke-KvTransaction -Connection $connection -If $Guard -Then $put, $PutInfo).Succeeded
+}
+
+# Returns the key of a secret, or the key that a new secret with this name would get.
+function Resolve-SecretKey([string] $Name) {
+    $key = "${prefix}value/$(Resolve-SecretName "${prefix}value/" $Name)"
+    if (Test-KvKey -LiteralKey $key -Connection $connection) { return $key }
+    $rows = @(Get-OuterSecretRow)
+    foreach ($row in $rows) { if ($row.Key.Equals("$prefix$Name")) { return $row.Key } }
+    $spelling = Find-Spelling $prefix $Name $rows
+    if ($spelling) { "$prefix$spelling" } else { $key }
+}
+
+function Get-SecretName([string] $Key) {
+    $Key.Substring($prefix.Length) -creplace '^value/'
+}
+
+# Lists the secrets below the prefix, without their text. A user who may read only a part of the prefix, such as info/,
+# sees only the secrets that the vault has written.
+function Get-SecretRow {
+    try { Get-KvKey $prefix -Prefix -Connection $connection | Where-Object IsSecret }
+    catch { if ($_.Exception.ErrorId -ne 'KvPermissionDenied') { throw } }
+}
+
+# Lists the secrets that other clients have written outside the folder value/.
+function Get-OuterSecretRow {
+    Get-SecretRow | Where-Object { -not $_.Key.StartsWith("${prefix}value/", [StringComparison]::Ordinal) }
+}
+
 # Returns the stored spelling of a name, or the name itself if no secret has it.
 function Resolve-SecretName([string] $Folder, [string] $Name) {
     if (Test-KvKey -LiteralKey "$Folder$Name" -Connection $connection) { return $Name }
@@ -192,7 +256,7 @@ function Format-Ambiguity([string[]] $Names) {
 # with other parameters, which require a new connection.
 function Connect-Vault([string] $VaultName, [hashtable] $AdditionalParameters) {
     $settings = $AdditionalParameters.Clone()
-    'Verbose', 'Prefix', 'UserName' | ForEach-Object { $settings.Remove($_) }
+    'Verbose', 'Prefix', 'UserName', 'AllowPlainText' | ForEach-Object { $settings.Remove($_) }
     $user = $AdditionalParameters['UserName']
     $isNamed = $settings.Keys -match '^(Endpoints?|ClientUrl|Name)$'
     if (-not $isNamed -and ($current = Find-CallerConnection $VaultName)) {

@@ -28,6 +28,9 @@ public sealed class KvChange : KvRow
     /// -IncludePrevious.</summary>
     public KvKey? Previous { get; }
 
+    /// <summary>True if the key is a secret. For a deletion, that of <see cref="Previous"/>.</summary>
+    public override bool? IsSecret => base.IsSecret ?? Previous?.IsSecret;
+
     /// <summary>The value before the change, or null.</summary>
     public object? PreviousValue => Previous?.Value;
 
@@ -61,7 +64,7 @@ public sealed class KvChange : KvRow
     /// <summary>True if this write created the key.</summary>
     public bool IsCreate => Type == KvChangeType.Put && CreateRevision == ModRevision;
 
-    private protected override IEnumerable<KvClusterItem?> Parts => [Previous];
+    private protected override IEnumerable<KvClusterItem?> Parts => [.. base.Parts, Previous];
 
     /// <summary>For example "Put job/1 @12".</summary>
     public override string ToString() => System.FormattableString.Invariant($"{Type} {Key} @{ModRevision}");

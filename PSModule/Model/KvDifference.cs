@@ -12,11 +12,14 @@ public class KvDifference : KvClusterItem
     private const int CommonMax = 60;
     private const int CommonShown = 20;
 
-    internal KvDifference(KeyValue? before, KeyValue? after, ValueForm form)
+    internal KvDifference(KeyValue? before, KeyValue? after, ValueForm form, bool showsValues)
     {
         Key = KvText.Decode((after ?? before)!.Key);
-        Before = StateOf(before, form);
-        After = StateOf(after, form);
+        // The plain value that a secret replaces is an earlier password.
+        IsSecret = SecretValues.IsReference(before?.Value) || SecretValues.IsReference(after?.Value);
+        var masks = !showsValues && (IsSecret || SecretNames.Suggest(Key, before?.Value, after?.Value));
+        Before = StateOf(before, form, masks);
+        After = StateOf(after, form, masks);
         Change = before is null ? KvDifferenceType.Added : after is null ? KvDifferenceType.Removed : KvDifferenceType.Changed;
     }
 
@@ -26,12 +29,15 @@ public class KvDifference : KvClusterItem
     /// <summary>Added, Removed or Changed.</summary>
     public KvDifferenceType Change { get; }
 
-    /// <summary>The key at the first revision, which converts to text as its value; null if it did not
-    /// exist.</summary>
+    /// <summary>True if the key is a secret at either revision.</summary>
+    public bool IsSecret { get; }
+
+    /// <summary>The key at the first revision, which converts to text as its value or its mask; null if it
+    /// did not exist.</summary>
     public KvKey? Before { get; }
 
-    /// <summary>The key at the second revision, which converts to text as its value; null if it did not
-    /// exist.</summary>
+    /// <summary>The key at the second revision, which converts to text as its value or its mask; null if it
+    /// did not exist.</summary>
     public KvKey? After { get; }
 
     /// <summary>The key on one line without control characters, for tables.</summary>
@@ -48,8 +54,17 @@ public class KvDifference : KvClusterItem
     /// <summary>The change and the key.</summary>
     public override string ToString() => $"{Change} {Key}";
 
-    private static KvKey? StateOf(KeyValue? row, ValueForm form) =>
-        row is null ? null : new KvKey(row, form) { Text = () => KvText.Decode(row.Value) };
+    private static KvKey? StateOf(KeyValue? row, ValueForm form, bool masks)
+    {
+        if (row is null)
+        {
+            return null;
+        }
+
+        var state = new KvKey(row, form) { IsMasked = masks && !SecretNames.IsHarmless(row.Value) };
+        state.Text = () => state.Mask ?? KvText.Decode(row.Value);
+        return state;
+    }
 
     private string Shown(KvKey? row)
     {
@@ -58,12 +73,7 @@ public class KvDifference : KvClusterItem
             return string.Empty;
         }
 
-        if (SecretNames.Suggest(Key, Before?.RawValue, After?.RawValue))
-        {
-            return SecretNames.Mask;
-        }
-
-        var common = row.Value is string ? CommonLength() : 0;
+        var common = row is { Value: string, Mask: null } ? CommonLength() : 0;
         return common > CommonMax ? row.Excerpt(common - CommonShown) : row.ValueText;
     }
 

@@ -8,8 +8,9 @@ namespace Kv.PowerShell.Model;
 /// <summary>A key that differs between the store and the files of Sync-KvKey.</summary>
 public sealed class KvFileDifference : KvDifference
 {
-    internal KvFileDifference(Difference difference, string? source, string? digest)
-        : base(difference.Before, difference.After, ValueForm.Text) => (Source, Digest) = (source, digest);
+    internal KvFileDifference(Difference difference, string? source, string? digest, bool showsValues)
+        : base(difference.Before, difference.After, ValueForm.Text, showsValues) =>
+        (Source, Digest) = (source, digest);
 
     /// <summary>The digest of the plan that has this difference; null without a plan.</summary>
     public string? Digest { get; }

@@ -17,16 +17,23 @@ public abstract class KvRow : KvClusterItem
     {
         _row = row;
         Key = KvText.Decode(row.Key);
-        Value = KvValue.Read(row.Value, form, Key);
         HasValue = form != ValueForm.None;
+        Value = HasValue && SecretValues.IsReference(row.Value)
+            ? new KvSecretValue(row)
+            : KvValue.Read(row.Value, form, Key);
     }
 
     /// <summary>The key as text. Bytes that are not valid UTF-8 become lone surrogates, so the text still identifies the key
     /// exactly.</summary>
     public string Key { get; }
 
-    /// <summary>The value: a string, or the type selected by -AsByteStream or -AsJson; null if values were not read.</summary>
+    /// <summary>The value: a string, or the type selected by -AsByteStream or -AsJson; null if values were
+    /// not read. For a secret, a <see cref="KvSecretValue"/>.</summary>
     public object? Value { get; }
+
+    /// <summary>True if the key is a secret; null if its value was not read, which alone shows
+    /// that.</summary>
+    public virtual bool? IsSecret => HasValue ? Value is KvSecretValue : null;
 
     /// <summary>The revision at which the key was created; 0 for a deletion.</summary>
     public long CreateRevision => _row.CreateRevision;
@@ -43,17 +50,32 @@ public abstract class KvRow : KvClusterItem
     /// <summary>The lease's id in hexadecimal, as etcdctl shows it; empty for none.</summary>
     public string HexLeaseId => LeaseId == 0 ? string.Empty : LeaseId.ToString("x16", CultureInfo.InvariantCulture);
 
-    /// <summary>The size of the value in bytes.</summary>
-    public int ValueSize => _row.Value.Length;
+    /// <summary>The size of the value in bytes; 0 for a secret.</summary>
+    public int ValueSize => Value is KvSecretValue ? 0 : _row.Value.Length;
 
     /// <summary>The key on one line without control characters, for tables.</summary>
     public string KeyText => Printable.Line(Key);
 
     /// <summary>The shortened value on one line without control characters, for tables. For binary values, the number of
     /// bytes.</summary>
-    public string ValueText => !HasValue ? string.Empty
-        : Value is byte[] bytes ? FormattableString.Invariant($"byte[{bytes.Length}]")
-        : Excerpt(0);
+    public string ValueText => Value switch
+    {
+        _ when !HasValue => string.Empty,
+        _ when Mask is not null => Mask,
+        byte[] bytes => FormattableString.Invariant($"byte[{bytes.Length}]"),
+        _ => Excerpt(0),
+    };
+
+    /// <summary>True if a difference hides this plain value.</summary>
+    internal bool IsMasked { get; init; }
+
+    /// <summary>The text that is shown instead of the value; null to show the value.</summary>
+    internal string? Mask => Value switch
+    {
+        KvSecretValue => KvSecretValue.Placeholder,
+        _ when IsMasked => SecretNames.Mask,
+        _ => null,
+    };
 
     internal byte[] RawKey => _row.Key;
 
@@ -77,6 +99,8 @@ public abstract class KvRow : KvClusterItem
 
     internal bool HasValue { get; }
 
+    private protected override IEnumerable<KvClusterItem?> Parts => [Value as KvSecretValue];
+
     /// <summary>The value from this character on, formatted for tables.</summary>
     internal string Excerpt(int start)
     {
@@ -89,7 +113,9 @@ public abstract class KvRow : KvClusterItem
     public byte[] GetKeyBytes() => (byte[])_row.Key.Clone();
 
     /// <summary>The exact bytes of the value.</summary>
-    public byte[] GetValueBytes() => (byte[])_row.Value.Clone();
+    /// <exception cref="KvValueException">The key is a secret.</exception>
+    public byte[] GetValueBytes() =>
+        Value is IHiddenValue secret ? throw secret.Refusal() : (byte[])_row.Value.Clone();
 
     /// <summary>The key, or for an item of a drive its path.</summary>
     public override string ToString() => Text?.Invoke() ?? AsName(Key);

@@ -9,7 +9,7 @@ internal static class SecretNames
     public const string Mask = "********";
 
     private const string Words =
-        "passw|passphrase|pwd|secret|token|credential|authorization"
+        "passw|passphrase|pwd|secret|token|credential|authorization|pfx|pkcs12|keystore"
         + "|(api|access|account|private|signing|encryption|ssh)[-_. /]?key";
 
     private static readonly Regex Name = new(
@@ -22,6 +22,12 @@ internal static class SecretNames
         $@"({Words})\w{{0,20}}[""']?\s{{0,4}}[:=]|://[^\s/:@]{{0,100}}:[^\s/@]{{1,200}}@|PRIVATE KEY-----"
         + @"|[?&]sig=|(?-i:""Type"":""(String|SecureString|PSCredential|ByteArray|Hashtable)"")",
         RegexOptions.IgnoreCase);
+
+    /// <summary>A boolean, or a number such as a lifetime. Six digits may be a password.</summary>
+    private static readonly Regex Harmless =
+        new(@"^(true|false|-?[0-9]{1,5}(\.[0-9]{1,2})?)\z", RegexOptions.IgnoreCase);
+
+    public static bool IsHarmless(byte[] value) => Harmless.IsMatch(KvText.Decode(value));
 
     public static bool Suggest(string key, params byte[]?[] values) =>
         Name.IsMatch(key) || values.Any(value => value is not null && Content.IsMatch(KvText.Decode(value)));

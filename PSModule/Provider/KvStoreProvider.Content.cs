@@ -26,6 +26,19 @@ public sealed partial class KvStoreProvider
             WriteError(failure.ToErrorRecord(item.Text));
         }
 
+        if (isSelected && SecretValues.IsReference(row?.Value))
+        {
+            var refusal = KvValueException.Secret(KvText.Decode(item.Key)).ToErrorRecord(item.Text);
+            if (DynamicParameters is null)
+            {
+                // The variable ignores reported errors.
+                EndScript(refusal);
+            }
+
+            WriteError(refusal);
+            return null;
+        }
+
         var form = DynamicParameters as ContentReaderParameters;
         return isSelected && row is not null ? new KvContentReader(row.Value, item.Text, form) : null;
     }

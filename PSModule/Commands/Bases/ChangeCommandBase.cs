@@ -147,10 +147,11 @@ public abstract class ChangeCommandBase : KvConnectedCommandBase, ICommented
 /// <param name="Target">The name of the new state in messages.</param>
 /// <param name="Total">The number of keys in the new state.</param>
 /// <param name="PassThru">Whether to return the written differences.</param>
-internal sealed record Review(KeyChange Change, string Target, int Total, bool PassThru)
+/// <param name="ShowsValues">Whether the differences mask no plain value.</param>
+internal sealed record Review(KeyChange Change, string Target, int Total, bool PassThru, bool ShowsValues)
 {
     public Func<Difference, KvDifference> Describe { get; init; } =
-        static one => new KvDifference(one.Before, one.After, ValueForm.Text);
+        one => new KvDifference(one.Before, one.After, ValueForm.Text, ShowsValues);
 
     /// <summary>Replaces the target in the report of the written change.</summary>
     public string? WhenDone { get; init; }

@@ -113,9 +113,10 @@ public abstract class KvCommandBase : PSCmdlet, IDisposable
 
     /// <summary>Writes a file that appears only when complete.</summary>
     /// <exception cref="KvValueException">The file exists and must not be replaced, or writing failed.</exception>
-    private protected T WriteFile<T>(string path, bool mayReplace, Func<string, T> write) =>
+    private protected T WriteFile<T>(
+        string path, bool mayReplace, Func<string, T> write, bool isPrivate = false) =>
         !File.Exists(path) || IsRegular(FileItem(AtomicFile.Target(path) ?? path))
-            ? AtomicFile.Write(path, mayReplace, write)
+            ? AtomicFile.Write(path, mayReplace, write, isPrivate)
             : throw new KvValueException(
                 KvErrorId.FileFailed,
                 ErrorCategory.WriteError,

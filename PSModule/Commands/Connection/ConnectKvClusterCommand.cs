@@ -173,7 +173,7 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
     [Parameter]
     public string? Audience { get; set; }
 
-    /// <summary>Allows sending passwords and tokens to other machines without TLS.</summary>
+    /// <summary>Allows sending passwords, tokens and secrets to other machines without TLS.</summary>
     [Parameter]
     [UnsetTransformation(false)]
     public SwitchParameter AllowUnencryptedAuthentication { get; set; }

@@ -36,6 +36,10 @@ public sealed class CompareKvRevisionCommand : KvConnectedCommandBase
     [Parameter]
     public SwitchParameter AsByteStream { get; set; }
 
+    /// <summary>Also shows the plain values that look like passwords. Secrets are never shown.</summary>
+    [Parameter]
+    public SwitchParameter ShowValue { get; set; }
+
     private protected override bool IsLookup => true;
 
     /// <inheritdoc/>
@@ -48,7 +52,7 @@ public sealed class CompareKvRevisionCommand : KvConnectedCommandBase
         {
             if (before?.ModRevision != after?.ModRevision)
             {
-                WriteObject(new KvDifference(before, after, form));
+                WriteObject(new KvDifference(before, after, form, ShowValue));
             }
         }
     }

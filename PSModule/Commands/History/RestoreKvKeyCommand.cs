@@ -76,6 +76,14 @@ public sealed class RestoreKvKeyCommand : ChangeCommandBase
     [Parameter]
     public SwitchParameter PassThru { get; set; }
 
+    /// <summary>Also shows the plain values that look like passwords. Secrets are never shown.</summary>
+    [Parameter]
+    public SwitchParameter ShowValue { get; set; }
+
+    /// <summary>Leaves the keys as they are that are secrets, or were secrets in the earlier state.</summary>
+    [Parameter]
+    public SwitchParameter ExcludeSecrets { get; set; }
+
     private ClusterBackups Backups => _backups = ClusterBackups.Of(this, _backups);
 
     private DateTime? Time => ParameterSetName == ByTime ? AsOf : null;
@@ -88,6 +96,20 @@ public sealed class RestoreKvKeyCommand : ChangeCommandBase
 
     /// <inheritdoc/>
     protected override void ProcessRecord() => Try(Key, () =>
+    {
+        try
+        {
+            Restore();
+        }
+        catch (KvException failure)
+            when (failure.ErrorId is KvErrorId.KeyIsSecret or KvErrorId.SecretNotFound)
+        {
+            failure.Advice = $"{failure.Advice} To restore only the other keys, add -ExcludeSecrets.".Trim();
+            throw;
+        }
+    });
+
+    private void Restore()
     {
         if (LeavesOut(PipedItem))
         {
@@ -108,12 +130,13 @@ public sealed class RestoreKvKeyCommand : ChangeCommandBase
         var change = PlanChange(new RestoreIntent(range.ToRequest(), Revision)
         {
             Rows = wanted,
+            ExcludesSecrets = ExcludeSecrets,
             IsIncomplete = _point?.EndsWith("incomplete", StringComparison.Ordinal) is true,
         });
         RequireFolder(range, change.Differences);
         var target = _point is null ? Target : $"{Target} ({_point})";
-        Apply(new(change, target, wanted.Length - change.OwnKeysLeftOut, PassThru));
-    });
+        Apply(new(change, target, wanted.Length - change.OwnKeysLeftOut, PassThru, ShowValue));
+    }
 
     /// <summary>Checks the differences, because a key outside the folder may exist only in the earlier
     /// state.</summary>

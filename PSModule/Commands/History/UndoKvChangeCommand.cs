@@ -25,6 +25,10 @@ public sealed class UndoKvChangeCommand : ChangeCommandBase
     [Parameter]
     public SwitchParameter PassThru { get; set; }
 
+    /// <summary>Also shows the plain values that look like passwords. Secrets are never shown.</summary>
+    [Parameter]
+    public SwitchParameter ShowValue { get; set; }
+
     private protected override bool AwaitsConnection => true;
 
     private protected override string ConflictAdvice =>
@@ -77,6 +81,6 @@ public sealed class UndoKvChangeCommand : ChangeCommandBase
         DefaultComment = $"Undo revision {undone.Revision}";
         var change = PlanChange(new UndoIntent(undone.Revision, undone.Listed) { IsForced = Force });
         var target = $"the state before revision {undone.FirstRevision}";
-        Apply(new(change, target, change.Differences.Count, PassThru));
+        Apply(new(change, target, change.Differences.Count, PassThru, ShowValue));
     }
 }

@@ -27,7 +27,7 @@ public sealed class SetKvKeyCommand : KvConnectedCommandBase, ICommented
 
     /// <summary>A piped value for a typed key. It waits for the end of the input, because a second value
     /// would replace it.</summary>
-    private PutRequest? _onlyPut;
+    private KeyWrite? _onlyPut;
     private int _valueCount;
     private bool _hasInput;
     private ValueForm _form;
@@ -40,8 +40,9 @@ public sealed class SetKvKeyCommand : KvConnectedCommandBase, ICommented
     [KeyTransformation]
     public string? Key { get; set; }
 
-    /// <summary>The value: text, a number, a date or bytes, or any object with -AsJson. For a piped object, its property Value;
-    /// if it has none and -Key is given, the object itself.</summary>
+    /// <summary>The value: text, a number, a date or bytes, or any object with -AsJson. A SecureString is
+    /// written as a secret. For a piped object, its property Value; if it has none and -Key is given, the
+    /// object itself.</summary>
     [Parameter(Mandatory = true, Position = 1, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
     [AllowNull]
     [AllowEmptyString]
@@ -69,6 +70,10 @@ public sealed class SetKvKeyCommand : KvConnectedCommandBase, ICommented
     [Parameter(ParameterSetName = "IfModRevision", Mandatory = true)]
     [ValidateRange(0, long.MaxValue)]
     public long IfModRevision { get; set; }
+
+    /// <summary>Writes text or bytes as a secret, which only Get-KvSecret returns.</summary>
+    [Parameter]
+    public SwitchParameter Secret { get; set; }
 
     /// <summary>Stores the value as JSON.</summary>
     [Parameter]
@@ -178,12 +183,11 @@ public sealed class SetKvKeyCommand : KvConnectedCommandBase, ICommented
 
         var value = GivenValue();
         _form = AsJson ? ValueForm.Json : KvValue.Plain(value) is byte[]? ValueForm.Bytes : ValueForm.Text;
-        var put = new PutRequest
-        {
-            Key = KvText.Encode(_isKeyPiped ? FormulaEscape.RemoveFromKey(Key!, EscapeMark) : Key!),
-            Value = KvValue.Write(value, AsJson, Depth),
-            Lease = LeaseId,
-        };
+        var key = KvText.Encode(_isKeyPiped ? FormulaEscape.RemoveFromKey(Key!, EscapeMark) : Key!);
+        var put = KvValue.Plain(value) is KvSecretValue copied
+            ? new KeyWrite(key, copied.ReferenceFor(Used))
+            : KeyWrite.Of(key, value, Secret, AsJson, Depth);
+        put = put with { Lease = LeaseId };
         if (isOnlyValue)
         {
             _onlyPut = put;
@@ -316,7 +320,7 @@ public sealed class SetKvKeyCommand : KvConnectedCommandBase, ICommented
         }
     }
 
-    private void Write(PutRequest put)
+    private void Write(KeyWrite write)
     {
         if (!ShouldProcess($"key '{Key}'", "Set"))
         {
@@ -325,9 +329,10 @@ public sealed class SetKvKeyCommand : KvConnectedCommandBase, ICommented
 
         if (TimeToLive is { } life)
         {
-            put.Lease = _ownLease = _ownLease != 0
+            _ownLease = _ownLease != 0
                 ? _ownLease
                 : Send((client, call) => client.LeaseGrantAsync(life, 0, call)).Id;
+            write = write with { Lease = _ownLease };
         }
 
         if (_queue is not null)
@@ -336,9 +341,12 @@ public sealed class SetKvKeyCommand : KvConnectedCommandBase, ICommented
             {
                 ReportFailures();
             }
-            while (!_queue.TryAdd(put));
+            while (!_queue.TryAdd(write));
+            return;
         }
-        else if (IsGuarded || PassThru)
+
+        var put = Send((client, call) => KeyWrite.PrepareAsync(client.Core, [write], call))[0];
+        if (IsGuarded || PassThru)
         {
             WriteInTransaction(put);
         }

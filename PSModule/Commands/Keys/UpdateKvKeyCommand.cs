@@ -96,6 +96,11 @@ public sealed class UpdateKvKeyCommand : KvConnectedCommandBase, ICommented
         for (var pause = 4; ; pause = Math.Min(2 * pause, PauseMaxMs))
         {
             var current = Send((client, call) => client.RangeAsync(read, call)).Kvs.FirstOrDefault();
+            if (SecretValues.IsReference(current?.Value))
+            {
+                throw KvValueException.Secret(Key, "Use Get-KvSecret, and Set-KvKey -IfModRevision.");
+            }
+
             var value = Compute(current);
             if (AsJson && current is not null)
             {

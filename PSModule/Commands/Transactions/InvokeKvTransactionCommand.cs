@@ -117,11 +117,14 @@ public sealed class InvokeKvTransactionCommand : KvConnectedCommandBase, ICommen
             return;
         }
 
+        List<KeyWrite> writes = [.. then.Concat(otherwise).Select(static o => o.Write).OfType<KeyWrite>()];
+        Queue<PutRequest> puts =
+            new(Send((client, call) => KeyWrite.PrepareAsync(client.Core, writes, call)));
         var request = new TxnRequest
         {
             Compare = [.. guards.Select(static g => g.Message)],
-            Success = [.. then.Select(static o => o.Message)],
-            Failure = [.. otherwise.Select(static o => o.Message)],
+            Success = [.. then.Select(o => o.ToMessage(puts))],
+            Failure = [.. otherwise.Select(o => o.ToMessage(puts))],
         };
         var answer = Send((client, call) => client.TxnAsync(request, call));
         var done = answer.Succeeded ? then : otherwise;

@@ -22,7 +22,7 @@ public sealed class NewKvOperationCommand : KvCommandBase
     [KeyTransformation]
     public string Key { get; set; } = string.Empty;
 
-    /// <summary>The value to write.</summary>
+    /// <summary>The value to write. A SecureString is written as a secret.</summary>
     [Parameter(Position = 2, ValueFromPipelineByPropertyName = true)]
     [AllowNull]
     [AllowEmptyString]
@@ -44,6 +44,10 @@ public sealed class NewKvOperationCommand : KvCommandBase
     [Parameter]
     public SwitchParameter AsJson { get; set; }
 
+    /// <summary>Writes text or bytes as a secret.</summary>
+    [Parameter]
+    public SwitchParameter Secret { get; set; }
+
     /// <summary>A transaction must not run without an operation that has failed here.</summary>
     private protected override bool IsWrite => true;
 
@@ -53,7 +57,7 @@ public sealed class NewKvOperationCommand : KvCommandBase
         base.BeginProcessing();
 
         // Piped keys are not bound yet. Their values and leases are not arguments of the user.
-        string[] ofPut = [nameof(Value), nameof(LeaseId), nameof(AsJson)];
+        string[] ofPut = [nameof(Value), nameof(LeaseId), nameof(AsJson), nameof(Secret)];
         var unused = Array.Find(ofPut, MyInvocation.BoundParameters.ContainsKey);
         if (Type != KvOperationType.Put && unused is not null)
         {
@@ -78,11 +82,10 @@ public sealed class NewKvOperationCommand : KvCommandBase
                     ErrorCategory.InvalidArgument, Prefix ? "Put writes one key; -Prefix is for Get and Remove." : "Put needs -Value.");
             }
 
-            var operation = new KvOperation(
-                Type,
-                Prefix ? KeyRange.UserPrefix(Key, !MyInvocation.ExpectingInput) : KeyRange.Single(Key),
-                isPut ? KvValue.Write(Value, AsJson, KvValue.DepthDefault) : null,
-                LeaseId);
+            var keys = Prefix ? KeyRange.UserPrefix(Key, !MyInvocation.ExpectingInput) : KeyRange.Single(Key);
+            var write = isPut ? KeyWrite.Of(keys.Start, Value, Secret, AsJson, KvValue.DepthDefault) : null;
+            var operation =
+                new KvOperation(Type, keys, write is null ? null : write with { Lease = LeaseId });
             if (Type != KvOperationType.Get)
             {
                 // The put of a piped key is a copy, as with Set-KvKey.

@@ -90,13 +90,17 @@ internal static class TransactionText
 
         return (verb, words.Count, isPrefix) switch
         {
-            ("put", 3, false) => new KvOperation(KvOperationType.Put, KeyRange.Single(words[1]), KvText.Encode(words[2]), 0),
+            ("put", 3, false) => new KvOperation(
+                KvOperationType.Put,
+                KeyRange.Single(words[1]),
+                new(KvText.Encode(words[1]), KvText.Encode(words[2]))),
             ("get" or "del", 2, true) =>
-                new KvOperation(TypeOf(verb), KeyRange.UserPrefix(words[1]), null, 0),
-            ("get" or "del", 2, false) => new KvOperation(TypeOf(verb), KeyRange.Single(words[1]), null, 0),
+                new KvOperation(TypeOf(verb), KeyRange.UserPrefix(words[1])),
+            ("get" or "del", 2, false) => new KvOperation(TypeOf(verb), KeyRange.Single(words[1])),
             ("get" or "del", 3, false) when words.Contains(string.Empty) =>
                 throw Refused(line, "a bound of the range is empty"),
-            ("get" or "del", 3, false) => new KvOperation(TypeOf(verb), KeyRange.Interval(words[1], words[2]), null, 0),
+            ("get" or "del", 3, false) =>
+                new KvOperation(TypeOf(verb), KeyRange.Interval(words[1], words[2])),
             _ => throw Refused(line, "an operation has the form put KEY VALUE, get KEY [END] or del KEY [END]; get and del accept --prefix"),
         };
     }

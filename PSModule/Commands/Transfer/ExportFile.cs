@@ -1,6 +1,8 @@
 // The file of Export-KvKey, with one JSON object per line. The first line identifies the format and the revision of the keys, the
 // last contains their number, to detect truncated files. Each line in between is a key: text as "key" and "value", bytes that are
 // not valid UTF-8 as base64 in "keyBytes" and "valueBytes".
+// A secret has "secret" or "secretBytes" and "type" instead of a value, so that a reader without secrets
+// refuses the file instead of storing a plain value.
 
 using System;
 using System.Collections.Generic;
@@ -32,7 +34,9 @@ internal static class ExportFile
     public static string Header(long revision) =>
         Line(new("format", Format), new("version", Version), new("revision", revision));
 
-    public static string Row(KeyValue row) => Line(Property("key", row.Key), Property("value", row.Value));
+    public static string Row(KeyWrite row) => row.SecretType is { } type
+        ? Line(Property("key", row.Key), Property("secret", row.Value), new("type", type))
+        : Line(Property("key", row.Key), Property("value", row.Value));
 
     public static string Footer(long count) => Line(new JProperty("count", count));
 
@@ -48,7 +52,7 @@ internal static class ExportFile
 
     /// <summary>Reads the keys, and fails at the end unless the last line confirms their number.</summary>
     /// <exception cref="KvValueException">A line is damaged, or the file is truncated.</exception>
-    public static IEnumerable<KeyValue> ReadRows(TextReader text, string path)
+    public static IEnumerable<KeyWrite> ReadRows(TextReader text, string path)
     {
         for (long count = 0, line = 2; ; count++, line++)
         {
@@ -63,7 +67,10 @@ internal static class ExportFile
                 yield break;
             }
 
-            yield return new KeyValue { Key = Bytes(item, "key", path, line), Value = Bytes(item, "value", path, line) };
+            var key = Bytes(item, "key", path, line);
+            yield return (item["secret"] ?? item["secretBytes"]) is null
+                ? new(key, Bytes(item, "value", path, line))
+                : new(key, Bytes(item, "secret", path, line), KvText.Decode(Bytes(item, "type", path, line)));
         }
     }
 

@@ -63,6 +63,15 @@ public sealed class ExportKvKeyCommand : KvConnectedCommandBase
     [UnsetTransformation(false)]
     public SwitchParameter IncludeLeased { get; set; } = true;
 
+    /// <summary>Writes the text of secrets to the file, which only its owner can then read.</summary>
+    [Parameter]
+    [UnsetTransformation(false)]
+    public SwitchParameter IncludeSecrets { get; set; }
+
+    /// <summary>Leaves secrets out.</summary>
+    [Parameter]
+    public SwitchParameter ExcludeSecrets { get; set; }
+
     /// <summary>Exports the keys at this revision.</summary>
     [Parameter]
     [RevisionTransformation]
@@ -113,6 +122,8 @@ public sealed class ExportKvKeyCommand : KvConnectedCommandBase
 
     private KvExport Write(KeyRange range, string path, KvFileFormat format) => format switch
     {
+        _ when IncludeSecrets && ExcludeSecrets =>
+            throw Conflict("-IncludeSecrets and -ExcludeSecrets cannot be used together."),
         not (KvFileFormat.Json or KvFileFormat.Yaml or KvFileFormat.Toml)
             when AsArray && IsTyped(nameof(AsArray)) =>
             throw Conflict($"-AsArray needs the format Json, Yaml or Toml, not {format}."),
@@ -120,9 +131,9 @@ public sealed class ExportKvKeyCommand : KvConnectedCommandBase
             throw Conflict($"-NoFormulaEscape needs the format Csv, not {format}."),
         not KvFileFormat.Folder when Delete =>
             throw Conflict($"-Delete needs the format Folder, not {format}."),
-        KvFileFormat.Exact => WriteFile(path, Force, part => WriteExact(range, path, part)),
+        KvFileFormat.Exact => WriteFile(path, Force, part => WriteExact(range, path, part), IncludeSecrets),
         KvFileFormat.Folder => WriteFolder(range, path),
-        _ => WriteFile(path, Force, part => WriteText(range, path, part, format)),
+        _ => WriteFile(path, Force, part => WriteText(range, path, part, format), IncludeSecrets),
     };
 
     private static KvValueException Conflict(string message) =>
@@ -176,7 +187,7 @@ public sealed class ExportKvKeyCommand : KvConnectedCommandBase
         try
         {
             var rows = PlainRows(range, path, pager);
-            var count = KeyFolder.Write(path, Separator, Force, Delete, rows, WriteWarning);
+            var count = KeyFolder.Write(path, Separator, Force, Delete, rows, WriteWarning, IncludeSecrets);
             return new KvExport(path, count, RevisionOf(pager));
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
@@ -190,7 +201,7 @@ public sealed class ExportKvKeyCommand : KvConnectedCommandBase
 
     private long RevisionOf(RangePager pager) => Revision > 0 ? Revision : pager.Revision;
 
-    private IEnumerable<KeyValue> Rows(KeyRange range, string path, RangePager pager)
+    private IEnumerable<KeyWrite> Rows(KeyRange range, string path, RangePager pager)
     {
         var total = Send((client, call) => client.RangeAsync(
             new RangeRequest { Key = range.Start, RangeEnd = range.End, Revision = Revision, CountOnly = true }, call)).Count;
@@ -198,7 +209,7 @@ public sealed class ExportKvKeyCommand : KvConnectedCommandBase
         long exported = 0;
         while (Send((_, call) => pager.NextAsync(call)) is { } page)
         {
-            foreach (var row in page.Where(IsSelected))
+            foreach (var row in Reveal([.. page.Where(IsSelected)], path))
             {
                 exported++;
                 yield return row;
@@ -214,7 +225,25 @@ public sealed class ExportKvKeyCommand : KvConnectedCommandBase
 
         bool IsSelected(KeyValue row) => range.Matches(row.Key)
             && (IncludeLeased || row.Lease == 0)
+            && !(ExcludeSecrets && SecretValues.IsReference(row.Value))
             && (range.IsSingle || !OwnKeys.Contains(row));
+    }
+
+    /// <summary>Replaces each reference by its secret, because a reference is useless outside the
+    /// cluster.</summary>
+    private List<KeyWrite> Reveal(List<KeyValue> rows, string path)
+    {
+        if (!IncludeSecrets && rows.Find(static row => SecretValues.IsReference(row.Value)) is { } first)
+        {
+            throw KvValueException.Secret(
+                KvText.Decode(first.Key),
+                $"{path} was not written. Add -ExcludeSecrets, or -IncludeSecrets to write their text.");
+        }
+
+        var secrets = Send((client, call) => new SecretClient(client.Core, call).RevealAsync(rows));
+        return rows.ConvertAll(row => secrets.TryGetValue(KvText.Decode(row.Key), out var secret)
+            ? new KeyWrite(row.Key, secret.Value, secret.Type)
+            : new KeyWrite(row.Key, row.Value));
     }
 
     /// <summary>An empty file would hide a mistyped prefix, and could replace the last backup of the

@@ -11,8 +11,6 @@ namespace Kv.PowerShell.Commands;
 
 internal sealed record FileEntry(string Key, EntryKind Kind, byte[]? Value, int Line)
 {
-    public static FileEntry Of(KeyValue row) => new(KvText.Decode(row.Key), EntryKind.Value, row.Value, 0);
-
     public static KeyValue Row(string key, byte[] value) => new() { Key = KvText.Encode(key), Value = value };
 }
 

@@ -42,9 +42,9 @@ public sealed class ImportKvKeyCommand : KeyFileCommandBase
         }
     }));
 
-    private static IEnumerable<List<KeyValue>> Parts(IEnumerable<KeyValue> rows, bool isWhole)
+    private static IEnumerable<List<KeyWrite>> Parts(IEnumerable<KeyWrite> rows, bool isWhole)
     {
-        Dictionary<string, KeyValue> part = [];
+        Dictionary<string, KeyWrite> part = [];
         long bytes = 0;
         foreach (var row in rows)
         {
@@ -59,7 +59,7 @@ public sealed class ImportKvKeyCommand : KeyFileCommandBase
 
         yield return Sorted();
 
-        List<KeyValue> Sorted() => [.. part.Values.OrderBy(static row => row.Key, KeyBytes.Order)];
+        List<KeyWrite> Sorted() => [.. part.Values.OrderBy(static row => row.Key, KeyBytes.Order)];
     }
 
     /// <summary>Reads the file several times, because it may be too large for the memory.</summary>
@@ -78,20 +78,28 @@ public sealed class ImportKvKeyCommand : KeyFileCommandBase
         var writes = ShouldProcess(Used.ToString(), $"Import {total} keys of {export.FullName}");
         foreach (var part in parts.Where(_ => !writes || limit is not null))
         {
-            Check(PlanChange(IntentOf(part, null)));
+            // A check must not store secrets, and the cluster accepts no other reference.
+            var plain = part.Where(static row => row.SecretType is null);
+            Check(PlanChange(IntentOf([.. plain.Select(static row => RowOf(row.Key, row.Value))], null)));
         }
 
         if (writes)
         {
             writer.Total = total;
-            var written = parts.Sum(part => (long)Write(writer, part, null).Count);
+            var written = parts.Sum(part => (long)Write(writer, Prepare(writer, part), null).Count);
             WriteObject(new KvExport(export.FullName, written, export.Revision));
         }
 
-        IEnumerable<KeyValue> Rows(Action<string> warn) =>
+        IEnumerable<KeyWrite> Rows(Action<string> warn) =>
             export.ReadExact(warn)
-                .Select(row => FileEntry.Row(prefix.KeyOf(KvText.Decode(row.Key)), row.Value));
+                .Select(row => row with { Key = KvText.Encode(prefix.KeyOf(KvText.Decode(row.Key))) });
     }
+
+    private static KeyValue RowOf(byte[] key, byte[] value) => new() { Key = key, Value = value };
+
+    private List<KeyValue> Prepare(ChangeWriter writer, List<KeyWrite> part) =>
+        Run(writer, call => KeyWrite.PrepareAsync(Used.Client.Core, part, call))
+            .ConvertAll(static put => RowOf(put.Key, put.Value));
 
     private void ImportLayers(KeyLayers layers)
     {

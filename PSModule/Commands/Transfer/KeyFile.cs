@@ -48,7 +48,7 @@ internal sealed class KeyFile(string path, KvFileFormat format, string separator
 
     /// <summary>Reads a file in the format Exact key by key, so that it need not fit in memory.</summary>
     /// <exception cref="KvValueException">The file is damaged.</exception>
-    public IEnumerable<KeyValue> ReadExact(Action<string> warn)
+    public IEnumerable<KeyWrite> ReadExact(Action<string> warn)
     {
         var lines = BoundedInput.PerLine(File.OpenRead(path), $"A line of {path}", FileLimits.FileBytesMax);
         using var text = new StreamReader(lines);
@@ -56,7 +56,7 @@ internal sealed class KeyFile(string path, KvFileFormat format, string separator
         var hasWarned = false;
         foreach (var row in ExportFile.ReadRows(text, path))
         {
-            hasWarned = hasWarned || WarnsOfLock(row, warn);
+            hasWarned = hasWarned || WarnsOfLock(new() { Key = row.Key, Value = row.Value }, warn);
             yield return row;
         }
     }
@@ -67,7 +67,7 @@ internal sealed class KeyFile(string path, KvFileFormat format, string separator
     {
         if (IsExact)
         {
-            return [.. ReadExact(warn).Select(FileEntry.Of)];
+            return [.. ReadExact(warn).Select(PlainEntry)];
         }
 
         var entries = Parse(warn);
@@ -80,6 +80,13 @@ internal sealed class KeyFile(string path, KvFileFormat format, string separator
 
         return entries;
     }
+
+    /// <summary>Layers, differences and plans handle values in the open.</summary>
+    private FileEntry PlainEntry(KeyWrite row) => row.SecretType is null
+        ? new(KvText.Decode(row.Key), EntryKind.Value, row.Value, 0)
+        : throw KvValueException.Secret(
+            KvText.Decode(row.Key),
+            $"Pass {path} alone to Import-KvKey, or export the keys again with -ExcludeSecrets.");
 
     private List<FileEntry> Parse(Action<string> warn)
     {

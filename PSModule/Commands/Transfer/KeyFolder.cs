@@ -61,7 +61,8 @@ internal static class KeyFolder
         bool mayReplace,
         bool mayDelete,
         IEnumerable<(string Key, byte[] Value)> rows,
-        Action<string> warn)
+        Action<string> warn,
+        bool isPrivate)
     {
         folder = folder.TrimEnd(Path.DirectorySeparatorChar, Path.AltDirectorySeparatorChar);
         if (!mayReplace && Directory.Exists(folder) && Directory.EnumerateFileSystemEntries(folder).Any())
@@ -89,7 +90,7 @@ internal static class KeyFolder
                     + "To remove all such files, add -Delete.");
             }
 
-            ReplaceExisting(new DirectoryInfo(part), folder);
+            ReplaceExisting(new DirectoryInfo(part), folder, isPrivate);
             stale.ForEach(Remove);
             Sync(part);
             Place(new DirectoryInfo(part), folder);
@@ -195,7 +196,7 @@ internal static class KeyFolder
 
     /// <summary>Replaces the files that exist in the folder, and removes them from the export. Replaces none
     /// if the owner of one cannot be kept.</summary>
-    private static void ReplaceExisting(DirectoryInfo export, string folder)
+    private static void ReplaceExisting(DirectoryInfo export, string folder, bool isPrivate)
     {
         List<(string Part, string Path)> replacements = [];
         try
@@ -207,7 +208,7 @@ internal static class KeyFolder
                 var part = Path.Combine(Path.GetDirectoryName(path)!, $".{Path.GetRandomFileName()}.part");
                 replacements.Add((part, path));
                 var content = File.ReadAllBytes(file.FullName);
-                AtomicFile.Prepare(part, path, () => File.WriteAllBytes(part, content));
+                AtomicFile.Prepare(part, path, () => File.WriteAllBytes(part, content), isPrivate);
                 file.Delete();
             }
 

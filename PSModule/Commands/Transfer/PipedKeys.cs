@@ -11,9 +11,9 @@ internal sealed class PipedKeys
     /// <summary>The keys in the store's order.</summary>
     public List<KeyValue> Rows => [.. _rows.Values.OrderBy(static row => row.Key, KeyBytes.Order)];
 
-    /// <exception cref="KvValueException">The key expires, or has no value, or two different
-    /// ones.</exception>
-    public void Add(KvKey key, bool includesLeased)
+    /// <exception cref="KvValueException">The key expires, has no value or two different ones, or is a secret
+    /// of another cluster.</exception>
+    public void Add(KvKey key, bool includesLeased, KvConnection destination)
     {
         if (!key.HasValue)
         {
@@ -33,6 +33,7 @@ internal sealed class PipedKeys
             throw KvValueException.InvalidArgument($"The key '{key.KeyText}' was piped with two values.");
         }
 
-        _rows[key.Key] = new() { Key = key.RawKey, Value = key.RawValue };
+        var value = key.Value is KvSecretValue secret ? secret.ReferenceFor(destination) : key.RawValue;
+        _rows[key.Key] = new() { Key = key.RawKey, Value = value };
     }
 }

@@ -53,7 +53,7 @@ public sealed class SyncKvKeyCommand : KeyFileCommandBase
     [KeyTransformation]
     public string Prefix { get; set; } = string.Empty;
 
-    /// <summary>Removes the keys with -Prefix that are not in the files.</summary>
+    /// <summary>Removes the keys with -Prefix that are not in the files, except for secrets.</summary>
     [Parameter(ParameterSetName = ByPath)]
     [Parameter(ParameterSetName = ByLiteralPath)]
     [Parameter(ParameterSetName = ByRow)]
@@ -71,6 +71,10 @@ public sealed class SyncKvKeyCommand : KeyFileCommandBase
     /// <summary>Returns the added, changed and removed keys. -WhatIf always does.</summary>
     [Parameter]
     public SwitchParameter PassThru { get; set; }
+
+    /// <summary>Also shows the plain values that look like passwords. Secrets are never shown.</summary>
+    [Parameter]
+    public SwitchParameter ShowValue { get; set; }
 
     private protected override string? ConflictAdvice =>
         Plan is null ? null : "Save a new plan with Sync-KvKey -OutPlan, and review it.";
@@ -114,7 +118,7 @@ public sealed class SyncKvKeyCommand : KeyFileCommandBase
         if (ParameterSetName == ByRow)
         {
             var keys = InputObject.Where(key => !LeavesOut(key)).ToList();
-            OrEnd(null, () => keys.ForEach(key => _piped.Add(key, IncludeLeased)));
+            OrEnd(null, () => keys.ForEach(key => _piped.Add(key, IncludeLeased, Used)));
         }
         else if (ParameterSetName == ByPlan)
         {
@@ -213,9 +217,9 @@ public sealed class SyncKvKeyCommand : KeyFileCommandBase
         var change = PlanChange(intent) with { AllowsLarge = Large };
         var plan = OutPlan is null ? null : SavedPlan.Of(Used.Client.Cluster.Id, intent, change);
         var digest = plan?.Digest();
-        var review = new Review(change, target, wanted.Count, PassThru)
+        var review = new Review(change, target, wanted.Count, PassThru, ShowValue)
         {
-            Describe = one => new KvFileDifference(one, SourceOf(one), digest),
+            Describe = one => new KvFileDifference(one, SourceOf(one), digest, ShowValue),
         };
         if (plan is null)
         {
@@ -265,9 +269,9 @@ public sealed class SyncKvKeyCommand : KeyFileCommandBase
         }
 
         Comment = IsTyped(nameof(Comment)) ? Comment : plan.Comment;
-        Apply(new(PlanChange(new PlanIntent(plan)), $"the plan {digest} in {path}", 0, PassThru)
+        Apply(new(PlanChange(new PlanIntent(plan)), $"the plan {digest} in {path}", 0, PassThru, ShowValue)
         {
-            Describe = one => new KvFileDifference(one, null, digest),
+            Describe = one => new KvFileDifference(one, null, digest, ShowValue),
             WhenDone = $"Applied the plan {digest} to {Used}",
             WhenEmpty = $"There is nothing to do: the keys already match the plan {digest}.",
         });

@@ -39,8 +39,9 @@ internal static class AtomicFile
     /// <param name="mayReplace">Whether an existing file may be overwritten.</param>
     /// <param name="write">Writes to the given empty file, which no other user can read, unless that
     /// user can read the file that it replaces.</param>
+    /// <param name="isPrivate">Whether only the owner of a replaced file keeps access.</param>
     /// <exception cref="KvValueException">The file exists and must not be overwritten, or writing failed.</exception>
-    public static T Write<T>(string path, bool mayReplace, Func<string, T> write)
+    public static T Write<T>(string path, bool mayReplace, Func<string, T> write, bool isPrivate = false)
     {
         try
         {
@@ -54,7 +55,7 @@ internal static class AtomicFile
             try
             {
                 T result = default!;
-                Prepare(part, path, () => result = write(part));
+                Prepare(part, path, () => result = write(part), isPrivate);
                 Place(part, path);
                 return result;
             }
@@ -97,10 +98,11 @@ internal static class AtomicFile
     /// <param name="part">The temporary file, in the folder of the destination.</param>
     /// <param name="path">The destination.</param>
     /// <param name="write">Writes the content to the temporary file.</param>
+    /// <param name="isPrivate">Whether only the owner of the destination keeps access.</param>
     /// <exception cref="IOException">Writing failed, or the owner cannot be kept.</exception>
-    public static void Prepare(string part, string path, Action write)
+    public static void Prepare(string part, string path, Action write, bool isPrivate = false)
     {
-        if (!TryPrepare(part, path, write))
+        if (!TryPrepare(part, path, write, isPrivate))
         {
             throw FilePermissions.OwnerNotKept(path);
         }
@@ -135,9 +137,14 @@ internal static class AtomicFile
         }
     }
 
-    private static bool TryPrepare(string part, string path, Action write)
+    private static bool TryPrepare(string part, string path, Action write, bool isPrivate = false)
     {
         var old = FilePermissions.Of(path);
+        if (isPrivate && old is UnixPermissions unix)
+        {
+            old = unix.ForOwnerOnly();
+        }
+
         if (old is WindowsPermissions windows)
         {
             windows.Create(part);

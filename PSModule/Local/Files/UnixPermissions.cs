@@ -15,6 +15,9 @@ internal sealed class UnixPermissions(uint owner, uint group, uint mode, byte[]?
     /// <summary>Mode 777. As after a write to the file itself, the setuid and setgid bits are gone.</summary>
     private const uint AccessBits = 0x1FF;
 
+    /// <summary>Mode 700.</summary>
+    private const uint OwnerBits = 0x1C0;
+
     private const int NotPermitted = 1;
     private const int InvalidArgument = 22;
     private const int NoSuchAttribute = 61;
@@ -35,6 +38,8 @@ internal sealed class UnixPermissions(uint owner, uint group, uint mode, byte[]?
     /// <summary>Returns null for a link whose target does not exist.</summary>
     public static UnixPermissions? Read(string path) =>
         (IsLinux ? ReadWithStatX(path) : null) ?? ReadWithProgram(path);
+
+    public UnixPermissions ForOwnerOnly() => new(owner, group, mode & OwnerBits, acl: null);
 
     /// <summary>Sets the group before the mode, which would otherwise admit the wrong group. Changes only
     /// the differences, because file systems such as FAT refuse all changes.</summary>

@@ -307,6 +307,7 @@ Describe 'The table of differences' {
         @{ Key = 'DB_PW'; Value = 'hunter2'; IsMasked = $true }
         @{ Key = 'headers/Authorization'; Value = 'Basic hunter2'; IsMasked = $true }
         @{ Key = 'blob/url'; Value = 'https://store/c?sv=1&sig=hunter2'; IsMasked = $true }
+        @{ Key = 'Tls/Pfx'; Value = 'hunter2'; IsMasked = $true }
         @{ Key = 'cache/bypass'; Value = 'hunter2'; IsMasked = $false }
         @{ Key = 'keyboard/layout'; Value = 'hunter2'; IsMasked = $false }
         @{ Key = 'db/url'; Value = 'https://hunter2:8080/a@b'; IsMasked = $false }
@@ -317,6 +318,29 @@ Describe 'The table of differences' {
         $difference = Compare-KvRevision $before
         ($difference | Out-String -Width 200).Contains('hunter2') | Should -Be (-not $IsMasked)
         $difference.After.Value | Should -Be $Value
+    }
+
+    It 'shows <Value> for a key with a suspicious name as <Shown> in every column' -ForEach @(
+        @{ Value = 'False'; Shown = 'False' }
+        @{ Value = '86400'; Shown = '86400' }
+        @{ Value = '123456'; Shown = '********' }
+    ) {
+        $before = Get-Revision
+        Set-KvKey PasswordPolicy/Setting $Value
+        $difference = Compare-KvRevision $before
+        $difference.AfterText, "$($difference.After)", $difference.After.ValueText | Should -Be $Shown, $Shown, $Shown
+    }
+
+    It 'shows all plain values with -ShowValue' {
+        $before = (Set-KvKey db/Password old -PassThru).ModRevision
+        Set-KvKey db/Password hunter2
+        Set-Content "$TestDrive/shown.json" '{ "Password": "new" }'
+        (Compare-KvRevision $before -ShowValue).AfterText | Should -Be hunter2
+        $differences = @(
+            Sync-KvKey "$TestDrive/shown.json" db/ -WhatIf -ShowValue
+            Restore-KvKey db/Password -Revision $before -WhatIf -ShowValue
+            Get-KvChange db/ | Select-Object -First 1 | Undo-KvChange -WhatIf -ShowValue)
+        $differences.BeforeText | Should -Be hunter2, hunter2, hunter2
     }
 }
 

@@ -149,6 +149,62 @@ namespace Microsoft.PowerShell.SecretManagement
         Invoke-Vault Get-Secret @{ Name = 'RACE' } | Should -Be second
     }
 
+    It 'stores the text itself, and only as a secret' {
+        Invoke-Vault Set-Secret @{ Name = 'shop'; Secret = $secure }
+        Get-KvSecret team/value/shop -AsPlainText -Connection $asRoot | Should -BeExactly $plain
+    }
+
+    It 'reads, lists, changes and removes a secret that another client has written as <_>' -ForEach 'team/value/Other', 'team/Other' {
+        $key = $_
+        Set-KvKey $key $secure -Connection $asRoot
+        Set-KvKey team/OtherSetting 1 -Connection $asRoot
+        ConvertTo-Plain (Invoke-Vault Get-Secret @{ Name = 'other' }) | Should -BeExactly $plain
+        Invoke-Vault Get-Secret @{ Name = 'OtherSetting' } | Should -BeNullOrEmpty
+        (Invoke-Vault Get-SecretInfo @{ Filter = 'other*' }).Name | Should -BeExactly Other
+        Invoke-Vault Set-SecretInfo @{ Name = 'other'; Metadata = @{ n = 1 } }
+        (Invoke-Vault Get-SecretInfo @{ Filter = 'other' }).Metadata.n | Should -Be 1
+        Invoke-Vault Set-Secret @{ Name = 'other'; Secret = 'new' }
+        Get-KvSecret $key -AsPlainText -Connection $asRoot | Should -Be new
+        Invoke-Vault Remove-Secret @{ Name = 'other' }
+        Get-KvKey '*Other' -Connection $asRoot | Should -BeNullOrEmpty
+    }
+
+    It 'lists secrets for a user who may read only their metadata' {
+        Invoke-Vault Set-Secret @{ Name = 'listed'; Secret = 'x' }
+        Copy-KvKey team/info/listed lists/info/listed -Connection $asRoot
+        Grant-KvPermission vault lists/info/ Read -Prefix -Connection $asRoot
+        $lists = @{ Endpoint = $registered.Endpoint; Prefix = 'lists'; UserName = 'app' }
+        (Invoke-Vault Get-SecretInfo @{ Filter = '*' } $lists).Name | Should -Be listed
+    }
+
+    It 'reads the plain values of Kv 0.7.0, also after Update-KvVault has converted them' {
+        $old = @{ Endpoint = $registered.Endpoint; Prefix = 'team/old'; UserName = 'app' }
+        $entries = [ordered]@{
+            a = '{"Value":"AMg=","Type":"ByteArray"}'
+            b = '{"Value":{"user":{"UserName":"app","Value":"pw","Type":"PSCredential"}},"Type":"Hashtable"}'
+            c = '{"Value":"secure","Type":"SecureString"}'
+            d = '{"Value":"2026-01-02T03:04:05Z","Type":"String"}'
+        }
+        $entries.GetEnumerator() | Set-KvKey -Key { "team/old/value/$($_.Key)" } -Connection $asRoot
+        Set-KvKey team/old/info/c '{"Type":"SecureString","Metadata":{"n":1}}' -Connection $asRoot
+        function Test-Entry {
+            Invoke-Vault Get-Secret @{ Name = 'a' } $old | Should -Be @(, [byte[]](0, 200))
+            (Invoke-Vault Get-Secret @{ Name = 'b' } $old).user.GetNetworkCredential().Password | Should -Be pw
+            ConvertTo-Plain (Invoke-Vault Get-Secret @{ Name = 'c' } $old) | Should -Be secure
+            Invoke-Vault Get-Secret @{ Name = 'd' } $old | Should -BeExactly '2026-01-02T03:04:05Z'
+            (Invoke-Vault Get-SecretInfo @{ Filter = 'c' } $old).Metadata.n | Should -Be 1
+        }
+        Update-KvVault team/old -Connection $asRoot -WhatIf
+        Test-Entry
+        (Update-KvVault team/old -Connection $asRoot).IsSecret | Should -Be $true, $true, $true, $true
+        Test-Entry
+        Get-KvSecret team/old/value/c -AsPlainText -Connection $asRoot | Should -Be secure
+        Update-KvVault team/old -Connection $asRoot | Should -BeNullOrEmpty
+        { Update-KvVault team/mistyped -Connection $asRoot } | Should-FailOnce KvKeyNotFound
+        Set-KvKey team/old/value/e other -Connection $asRoot
+        { Update-KvVault team/old -Connection $asRoot } | Should-FailOnce KvValueNotJson
+    }
+
     It 'reports the cause of an error' {
         Invoke-Vault Test-SecretVault | Should -BeTrue
         $other = @{ Endpoint = $connection.Endpoint[0]; Prefix = 'other'; UserName = 'app' }
@@ -179,6 +235,7 @@ Describe 'The output of commands' -Tag Extended {
     It 'does not contain <_>' -ForEach @(
         'the password of a login', 'a token', 'a token in the clear', 'a password in a URL', 'the password of a new user'
         'a password in the clear', 'a changed password', 'a value', 'a value in a transaction', 'a SecureString as a value'
+        'a secret'
     ) {
         $url = $connection.Endpoint[0]
         $commands = @{
@@ -191,7 +248,8 @@ Describe 'The output of commands' -Tag Extended {
             'a changed password' = { Set-KvUser anna $secure; Set-KvUser nobody $secure }
             'a value' = { Set-KvKey a $plain; Get-KvKey a -KeysOnly }
             'a value in a transaction' = { Invoke-KvTransaction (New-KvOperation Put a $plain) -If (New-KvCompare a -Value $plain) }
-            'a SecureString as a value' = { Set-KvKey a $secure; $credential | Set-KvKey a }
+            'a SecureString as a value' = { Set-KvKey secure $secure; $credential | Set-KvKey a }
+            'a secret' = { Set-KvKey secret $plain -Secret; $null = Get-KvSecret secret; Set-KvKey secret $plain }
         }
         $trace = Get-Trace $commands[$_]
         $trace[0] | Should -Not -BeNullOrEmpty

@@ -218,6 +218,18 @@ Describe 'The default cluster' -Tag Extended {
     }
 }
 
+Describe 'A secret from another cluster' -Tag Extended {
+    BeforeAll { Set-KvKey vaulted/a dev -Secret -Connection $dev }
+    AfterAll { Remove-KvKey vaulted/a -Connection $dev }
+
+    It 'is read from that cluster, and is not copied by a pipeline' {
+        $key = Get-KvKey vaulted/a -Connection $dev
+        $key | Get-KvSecret -AsPlainText | Should -Be dev
+        { $key | Set-KvKey -Connection $prod } | Should-FailOnce KvKeyIsSecret
+        { $key | Sync-KvKey -Prefix vaulted/ -Connection $prod } | Should-FailOnce KvKeyIsSecret
+    }
+}
+
 Describe 'A vault that names no cluster' -Tag Extended {
     BeforeAll {
         # Each script has its own instance of the vault's module, like a new shell.

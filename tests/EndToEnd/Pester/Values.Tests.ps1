@@ -53,7 +53,7 @@ Describe 'A value' {
         @{ Name = 'a hashtable'; Object = @{ a = 1 } }
         @{ Name = 'an object'; Object = [pscustomobject]@{ a = 1 } }
         @{ Name = 'an array'; Object = @(1, 2) }
-        @{ Name = 'a password'; Object = [securestring]::new() }
+        @{ Name = 'a credential'; Object = [pscredential]::new('app', [securestring]::new()) }
     ) {
         { Set-KvKey refused $Object } | Should -Throw -ErrorId 'KvValueNotText*'
         { New-KvOperation Put refused $Object } | Should -Throw -ErrorId 'KvValueNotText*'

@@ -31,6 +31,8 @@ public sealed class OracleTests(OracleTests.Releases releases, ITestOutputHelper
             "The block compared numbers as text, so 9 was greater than 20.",
         ["Restart-KvNode keeps the flags of the previous start"] =
             "A restart silently turned off client certificates, the backup and the audit log.",
+        ["Differences mask passwords in every column"] =
+            "Selecting Before or After wrote the passwords to the log of a pipeline.",
     };
 
     public static TheoryData<string> Names => [.. Script.All.Select(script => script.Name)];

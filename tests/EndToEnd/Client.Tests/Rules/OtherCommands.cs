@@ -7,7 +7,7 @@ internal static class OtherCommands
     {
         ["module"] =
         [
-            "Add-KvClusterNode", "Add-KvMember", "Clear-KvAlarm", "Compress-KvHistory",
+            "Add-KvClusterNode", "Add-KvMember", "Clear-KvAlarm", "Clear-KvSecret", "Compress-KvHistory",
             "Disable-KvAuthentication", "Disconnect-KvCluster", "Enable-KvAuthentication", "Enable-KvBackup",
             "Export-KvKey", "Export-KvProfile", "Grant-KvPermission", "Grant-KvRole", "Import-KvProfile",
             "Install-KvCluster", "Install-KvService", "Move-KvLeader", "New-KvCertificate",
@@ -54,6 +54,7 @@ internal static class OtherCommands
         ("module", "Repair-KvCluster", "It replaces the whole store."),
         ("module", "Restore-KvCluster", "It replaces the whole store."),
         ("module", "Restore-KvSnapshot", "It creates a data directory."),
+        ("module", "Update-KvVault", "It converts only the keys of a vault."),
         ("kvctl", "check datascale", "It writes to a scratch folder of its own."),
         ("kvctl", "check perf", "It writes to a scratch folder of its own."),
         ("kvctl", "elect", "It writes only its own claim, and runs until it is stopped."),

@@ -58,6 +58,25 @@ public abstract class RealEtcdTests : IAsyncLifetime, IDisposable
         Assert.Equal("two", _shell.Run("(Wait-KvKey b/a/1 -Value two).Value").WithoutErrors().Single<string>());
     }
 
+    /// <summary>The vault needs cmdlets that only a whole PowerShell has.</summary>
+    [Fact]
+    public async Task A_secret_is_refused_unless_the_vault_accepts_plain_values()
+    {
+        var output = await Command.RunAsync("dotnet", Pwsh.Arguments($$"""
+            $null = Connect-KvCluster {{_client}}
+            function Invoke-Vault([string] $Command, [object] $IsAllowed) {
+                $vault = @{ VaultName = 'kv'; AdditionalParameters = @{ AllowPlainText = $IsAllowed } }
+                & (Get-Module Kv) Kv.Extension\$Command -Name db @args @vault -ErrorAction Stop
+            }
+            try { Set-KvKey db hunter2 -Secret } catch { $_.Exception.Message }
+            try { Invoke-Vault Set-Secret 'false' -Secret hunter2 } catch { $_.Exception.Message }
+            Get-KvKey * -CountOnly
+            Invoke-Vault Set-Secret $true -Secret hunter2
+            Invoke-Vault Get-Secret $false
+            """));
+        Assert.Matches(@"^Secrets need Kv.*\nSecrets need Kv.*AllowPlainText.*\n0\s+hunter2\s*$", output);
+    }
+
     [Fact]
     public void A_change_that_exceeds_a_transaction_needs_a_switch()
     {

@@ -65,7 +65,8 @@ public sealed class ConventionTests
     [Theory]
     [InlineData(ConfirmImpact.High, "Remove-KvUser", "Remove-KvRole", "Remove-KvMember", "Remove-KvCluster", "Restore-KvKey", "Restore-KvSnapshot",
         "Enable-KvAuthentication", "Disable-KvAuthentication", "Compress-KvHistory", "Optimize-KvStorage", "Uninstall-KvService", "Remove-KvNode",
-        "Uninstall-KvCluster", "Restore-KvCluster", "Repair-KvCluster", "Remove-KvMachine", "Update-KvClusterKey")]
+        "Uninstall-KvCluster", "Restore-KvCluster", "Repair-KvCluster", "Remove-KvMachine",
+        "Update-KvClusterKey", "Clear-KvSecret")]
     [InlineData(ConfirmImpact.Low, "Set-KvKey", "Copy-KvKey", "Measure-KvPerformance")]
     public void What_destroys_asks_first_and_what_is_daily_work_does_not(ConfirmImpact impact, params string[] names) =>
         Assert.All(names, name => Assert.Equal(impact, Commands.Attribute(Commands.Types[name]).ConfirmImpact));
@@ -100,7 +101,7 @@ public sealed class ConventionTests
     {
         string[] notPlural =
             ["Seconds", "Status", "Previous", "Access", "Exists", "Tls", "Loss", "MaxHolders",
-                "DefaultCredentials", "MaxAttempts"];
+                "DefaultCredentials", "MaxAttempts", "Secrets", "AsBytes"];
         foreach (var parameter in Own(name))
         {
             Assert.True(char.IsUpper(parameter.Name[0]), parameter.Name);

@@ -108,6 +108,12 @@ Sync-KvKey ./config -Prefix app/ -Delete
 Sync-KvKey base.yaml, production.yaml -Prefix app/ -Delete -PassThru |
     Select-Object Change, Key, Before, After | Export-Csv out.csv
 
+## list the difference of a password
+# exception: Differences mask passwords in every column
+# differs: ./out.csv
+Set-KvKey shop/password hunter2
+Compare-KvRevision (Get-KvKey counter).ModRevision | Select-Object Key, After | Export-Csv out.csv
+
 ## preview a sync
 Sync-KvKey base.yaml, production.yaml -Prefix app/ -WhatIf | ForEach-Object { "$_ $(Split-Path -Leaf $_.File)" } > out.txt
 
