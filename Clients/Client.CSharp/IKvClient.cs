@@ -62,6 +62,22 @@ public interface IKvClient
     /// empty. Claims on locks and the records of tasks stay.</summary>
     Task<long> DeletePrefixAsync(string prefix, CancellationToken cancellationToken = default);
 
+    /// <summary>Reads the current version of a secret, and returns null if the key does not exist. The
+    /// cluster audits the read.</summary>
+    /// <exception cref="KvException">The key is not a secret.</exception>
+    Task<KvSecret?> GetSecretAsync(string key, CancellationToken cancellationToken = default);
+
+    /// <summary>Creates or rotates a secret of up to 512 KiB, detaches it from any lease, and returns the
+    /// revision of the write. For a lease, a condition or a comment, use a transaction.</summary>
+    Task<long> PutSecretAsync(string key, string text, CancellationToken cancellationToken = default);
+
+    /// <inheritdoc cref="PutSecretAsync(string, string, CancellationToken)"/>
+    Task<long> PutSecretAsync(string key, byte[] bytes, CancellationToken cancellationToken = default);
+
+    /// <summary>Destroys the earlier versions of a secret, so that no undo or restore of keys brings them
+    /// back, and returns their number. The current version stays.</summary>
+    Task<long> ClearSecretAsync(string key, CancellationToken cancellationToken = default);
+
     /// <summary>Lists the changes of the keys with a prefix, newest first. The revisions of one command
     /// are one change. It needs Kv.</summary>
     IAsyncEnumerable<KvChangeSet> GetChangesAsync(

@@ -145,6 +145,37 @@ public sealed class KvClient : IKvClient, IAsyncDisposable, IDisposable
         PrefixChanges.DeleteAsync(Core, prefix, cancellationToken);
 
     /// <inheritdoc/>
+    public async Task<KvSecret?> GetSecretAsync(string key, CancellationToken cancellationToken = default)
+    {
+        try
+        {
+            var secrets = new SecretClient(Core, cancellationToken);
+            return new(await secrets.ReadAsync(Ranges.Key(key)).ConfigureAwait(false));
+        }
+        catch (KvException problem) when (problem.Is(FailureKind.KeyNotFound))
+        {
+            return null;
+        }
+    }
+
+    /// <inheritdoc/>
+    public async Task<long> PutSecretAsync(
+        string key, string text, CancellationToken cancellationToken = default) =>
+        (await Transaction().PutSecret(key, text).CommitAsync(cancellationToken).ConfigureAwait(false))
+            .Revision;
+
+    /// <inheritdoc/>
+    public async Task<long> PutSecretAsync(
+        string key, byte[] bytes, CancellationToken cancellationToken = default) =>
+        (await Transaction().PutSecret(key, bytes).CommitAsync(cancellationToken).ConfigureAwait(false))
+            .Revision;
+
+    /// <inheritdoc/>
+    public async Task<long> ClearSecretAsync(string key, CancellationToken cancellationToken = default) =>
+        (await new SecretClient(Core, cancellationToken).ClearAsync(Ranges.Key(key), rangeEnd: null)
+            .ConfigureAwait(false)).Destroyed;
+
+    /// <inheritdoc/>
     public IAsyncEnumerable<KvChangeSet> GetChangesAsync(
         string prefix, CancellationToken cancellationToken = default) =>
         PrefixChanges.ListAsync(Core, prefix, cancellationToken);
@@ -342,6 +373,14 @@ public sealed class KvClient : IKvClient, IAsyncDisposable, IDisposable
     /// <summary>Opens a view of exactly one key, which needs no permission for others.</summary>
     internal Task<KvView> OpenKeyViewAsync(string key) =>
         KvView.OpenAsync(Core, new() { Key = Ranges.Key(key) }, CancellationToken.None);
+
+    /// <summary>Reads the current versions of these keys, which may be newer than the entries.</summary>
+    internal async Task<List<KvSecret>> FindSecretsAsync(IEnumerable<KvEntry> entries)
+    {
+        var found = await new SecretClient(Core, CancellationToken.None)
+            .FindAsync([.. entries.Select(entry => entry.Row.Key)]).ConfigureAwait(false);
+        return found.ConvertAll(secret => new KvSecret(secret));
+    }
 
     private static long OwnedLife(TimeSpan timeToLive) =>
         timeToLive == Timeout.InfiniteTimeSpan ? OwnerLock.NoExpirySeconds : Life(timeToLive);

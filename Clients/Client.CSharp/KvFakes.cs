@@ -10,6 +10,20 @@ public static class KvFakes
     public static KvEntry Entry(string key, KvValue value, long revision = 1) =>
         new(new KeyValue { Key = Ranges.Key(key), Value = value.Wire, CreateRevision = revision, ModRevision = revision, Version = 1 });
 
+    /// <summary>Creates the result of reading a secret.</summary>
+    public static KvSecret Secret(string key, KvValue value, bool isText = true, long revision = 1) =>
+        new(new StoredSecret
+        {
+            Key = Ranges.Key(key),
+            Value = value.Wire,
+            Type = isText ? SecretValues.Text : SecretValues.Bytes,
+            ModRevision = revision,
+        });
+
+    /// <summary>Creates the entry of a key that is a secret.</summary>
+    public static KvEntry SecretEntry(string key, long revision = 1) =>
+        Entry(key, SecretValues.Placeholder, revision);
+
     /// <summary>Creates a snapshot.</summary>
     public static KvSnapshot Snapshot(long revision, params KvEntry[] entries) =>
         new(

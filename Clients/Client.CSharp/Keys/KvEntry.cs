@@ -12,8 +12,16 @@ public sealed class KvEntry
     /// <summary>The whole key, decoded as UTF-8. Any other byte is the character U+DC00 plus its value, which all calls accept.</summary>
     public string Key => field ??= KvText.Decode(_row.Key);
 
-    /// <summary>The value.</summary>
-    public KvValue Value => new(_row.Value);
+    /// <summary>The value of a key that is not a secret.</summary>
+    /// <exception cref="InvalidOperationException">The key is a secret.</exception>
+    public KvValue Value => IsSecret
+        ? throw new InvalidOperationException(
+            $"The key '{KeyText.Printable(Key)}' is a secret. Check IsSecret, and use GetSecretAsync.")
+        : new(_row.Value);
+
+    /// <summary>Whether the key is a secret, whose value only <see cref="IKvClient.GetSecretAsync"/>
+    /// returns.</summary>
+    public bool IsSecret => SecretValues.IsReference(_row.Value);
 
     /// <summary>The revision at which the key was created.</summary>
     public long CreateRevision => _row.CreateRevision;
@@ -26,6 +34,8 @@ public sealed class KvEntry
 
     /// <summary>The lease with which the key ends; 0 for none.</summary>
     public long LeaseId => _row.Lease;
+
+    internal KeyValue Row => _row;
 
     internal static KvEntry? First(RangeResponse response) => response.Kvs is [var row, ..] ? new(row) : null;
 }

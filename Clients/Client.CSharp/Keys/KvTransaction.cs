@@ -9,6 +9,7 @@ public sealed class KvTransaction
     private readonly List<Compare> _conditions = [];
     private readonly List<RequestOp> _then = [];
     private readonly List<RequestOp> _else = [];
+    private readonly List<(PutRequest Put, NewSecret Secret)> _secrets = [];
     private bool _isElse;
     private bool _allowsLarge;
     private string? _comment;
@@ -42,6 +43,14 @@ public sealed class KvTransaction
     /// <summary>Writes a key, which ends with the lease if there is one.</summary>
     public KvTransaction Put(string key, KvValue value, KvLease? lease = null) =>
         Add(new() { Put = new() { Key = Ranges.Key(key), Value = value.Wire, Lease = lease?.Id ?? 0 } });
+
+    /// <summary>Writes text as a secret, which ends with the lease if there is one.</summary>
+    public KvTransaction PutSecret(string key, string text, KvLease? lease = null) =>
+        AddSecret(key, text, SecretValues.Text, lease);
+
+    /// <summary>Writes bytes as a secret, which ends with the lease if there is one.</summary>
+    public KvTransaction PutSecret(string key, byte[] bytes, KvLease? lease = null) =>
+        AddSecret(key, bytes, SecretValues.Bytes, lease);
 
     /// <summary>Deletes a key.</summary>
     public KvTransaction Delete(string key) => Add(new() { DeleteRange = new() { Key = Ranges.Key(key) } });
@@ -86,6 +95,7 @@ public sealed class KvTransaction
 
     private async Task<KvTransactionResult> RunAsync(ClusterClient client, CancellationToken stop)
     {
+        await StoreSecretsAsync(client, stop).ConfigureAwait(false);
         var request =
             new TxnRequest { Compare = [.. _conditions], Success = [.. _then], Failure = [.. _else] };
         var counts = (Then: _then.Count, Else: _else.Count);
@@ -111,6 +121,29 @@ public sealed class KvTransaction
     {
         var change = new ApplyRequest { Txn = request, AllowLarge = _allowsLarge };
         return WatcherLimit.ExplainAsync(client, new ChangeCall(client).SendAsync(change, call));
+    }
+
+    /// <summary>Gives the put of each secret the reference to its new version.</summary>
+    private async Task StoreSecretsAsync(ClusterClient client, CancellationToken stop)
+    {
+        if (_secrets.Count == 0)
+        {
+            return;
+        }
+
+        var references = await new SecretClient(client, stop)
+            .StoreAsync(_secrets.ConvertAll(one => one.Secret)).ConfigureAwait(false);
+        foreach (var ((put, _), reference) in _secrets.Zip(references))
+        {
+            put.Value = reference;
+        }
+    }
+
+    private KvTransaction AddSecret(string key, KvValue value, string type, KvLease? lease)
+    {
+        var put = new PutRequest { Key = Ranges.Key(key), Lease = lease?.Id ?? 0 };
+        _secrets.Add((put, new() { Key = put.Key, Value = value.Wire, Type = type }));
+        return Add(new() { Put = put });
     }
 
     private KvTransaction Add(RequestOp operation)

@@ -11,7 +11,7 @@ internal sealed record SettingNames(string Authority, string Identity, string Ti
     public static readonly SettingNames Flags = new("--cacert", "--cert or --key", "--command-timeout");
 }
 
-/// <summary>Where a password or token may be sent to another machine without TLS.</summary>
+/// <summary>Where a password, token or secret may be sent to another machine without TLS.</summary>
 internal enum PlainLogins
 {
     /// <summary>To any endpoint, as etcd's programs do.</summary>

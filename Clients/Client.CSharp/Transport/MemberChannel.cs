@@ -66,8 +66,16 @@ internal sealed class MemberChannel : IMemberLink
         where TResponse : class => Invoker.AsyncUnaryCall(method, null, options, request).ResponseAsync;
 
     public async Task<T> CallAsync<T>(IRequest<T> request, Attempt attempt)
-        where T : Response =>
-            (T)await GuardAsync((_, options) => SendAsync(request, options), attempt).ConfigureAwait(false);
+        where T : Response
+    {
+        if (request is IConfidential)
+        {
+            RequirePrivate();
+        }
+
+        return (T)await GuardAsync((_, options) => SendAsync(request, options), attempt)
+            .ConfigureAwait(false);
+    }
 
     /// <summary>Runs a call of gRPC as an attempt of the core.</summary>
     public async Task<T> GuardAsync<T>(Func<MemberChannel, CallOptions, Task<T>> call, Attempt attempt)
@@ -160,6 +168,20 @@ internal sealed class MemberChannel : IMemberLink
     }
 
     public void Dispose() => _channel.Dispose();
+
+    /// <summary>Checks all endpoints, so that a program does not start to fail only at a failover.</summary>
+    private void RequirePrivate()
+    {
+        try
+        {
+            _settings.RequirePrivate(_settings.ParseEndpoints(), "a secret");
+        }
+        catch (FormatException refusal)
+        {
+            throw new AttemptException(
+                AttemptFault.BadCredentials, RpcCode.FailedPrecondition, Endpoint.Text, refusal.Message);
+        }
+    }
 
     private CallOptions OptionsOf(Attempt attempt)
     {

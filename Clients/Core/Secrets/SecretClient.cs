@@ -9,12 +9,31 @@ internal sealed class SecretClient(ClusterClient client, Call call)
 {
     private const int KeysMax = 1_000;
 
+    private const int ReadsMax = 10;
+
     /// <summary>A request with this many bytes, and one more secret, still fits a member's default
     /// limit.</summary>
     private const int RequestBytes = 512 << 10;
 
     /// <summary>The time that a member gets to encrypt all versions again.</summary>
     private static readonly TimeSpan ReplacementTimeout = TimeSpan.FromMinutes(30);
+
+    /// <summary>Repeats a read of keys and their secrets that a rotation, a compaction or a restore has
+    /// interrupted. So all values belong to one revision.</summary>
+    public static async Task<T> RereadAsync<T>(Func<Task<T>> read)
+    {
+        for (var attempt = 1; ; attempt++)
+        {
+            try
+            {
+                return await ClusterClient.RereadAsync(read).ConfigureAwait(false);
+            }
+            catch (Exception problem) when (attempt < ReadsMax && problem.Is(FailureKind.Conflict))
+            {
+                // The next attempt reads a newer revision.
+            }
+        }
+    }
 
     /// <summary>Stores a new version for each key, and returns their references. No key changes.</summary>
     public async Task<List<byte[]>> StoreAsync(IReadOnlyList<NewSecret> secrets)

@@ -17,6 +17,12 @@ internal static class SecretValues
 
     private static readonly byte[] Prefix = Encoding.ASCII.GetBytes("kv-secret:");
 
+    /// <summary>Stands for a version that has not been stored. The cluster refuses to write it.</summary>
+    public static byte[] Placeholder => [.. Prefix, .. Enumerable.Repeat((byte)'f', IdDigits)];
+
+    /// <summary>The vault adds the name of a .NET type, as in "text:String".</summary>
+    public static bool IsText(string type) => type.StartsWith(Text, StringComparison.Ordinal);
+
     public static bool IsReference(byte[]? value) =>
         value?.Length == Prefix.Length + IdDigits
         && KeyBytes.Begins(value, Prefix)

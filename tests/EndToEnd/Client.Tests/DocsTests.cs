@@ -44,6 +44,19 @@ public sealed partial class DocsTests(SharedServer shared)
     }
 
     [Fact]
+    public async Task Secrets()
+    {
+        var (kv, generated) = (shared.Client, "first");
+        #region secrets
+        await kv.PutSecretAsync("db/password", generated);      // a string or bytes
+        var password = (await kv.GetSecretAsync("db/password"))?.Value.ToString();
+        await kv.Transaction().Put("db/user", "shop2").PutSecret("db/password", generated).CommitAsync();
+        var destroyed = await kv.ClearSecretAsync("db/password");   // the earlier versions
+        #endregion
+        Assert.Equal(("first", 1), (password, destroyed));
+    }
+
+    [Fact]
     public async Task Keys()
     {
         var connectionString = shared.ConnectionString;
