@@ -14,6 +14,9 @@ internal static class CommandTree
         ("watch", () => new WatchCommand()),
         ("diff", () => new DiffCommand()),
         ("changes", () => new ChangesCommand()),
+        ("secret", () => new CommandGroup(
+            "secret", "Writes, reads and clears secrets.", new SecretPutCommand(), new SecretGetCommand(),
+            new SecretClearCommand())),
         ("compaction", () => new CompactionCommand()),
         ("lease", () => new CommandGroup(
             "lease", "Manages leases.", new LeaseGrantCommand(), new LeaseRevokeCommand(), new LeaseTimeToLiveCommand(),

@@ -53,7 +53,7 @@ internal static class Suggestions
     /// <summary>Returns keys of the cluster that start with the last word.</summary>
     private static async Task<IEnumerable<(string, string)>> KeysAsync(GlobalFlags global, Command command, string[] words)
     {
-        if (command is not (GetCommand or PutCommand or DeleteCommand or WatchCommand))
+        if (command is not (GetCommand or PutCommand or DeleteCommand or WatchCommand or SecretCommand))
         {
             return [];
         }

@@ -16,7 +16,8 @@ internal sealed class ExecCommand : CtlCommand
 
     public override string Details => """
         With --prefix env/, the key env/DB_HOST becomes the variable DB_HOST. All keys are read at one
-        revision. The program gets kvctl's input and signals, and the exit code is the program's.
+        revision, and a secret supplies its text. The program gets kvctl's input and signals, and the exit
+        code is the program's.
         The program does not start if there are no keys, or if a key would set a variable that decides
         which code runs, such as PATH or LD_PRELOAD.
         """;
@@ -33,7 +34,7 @@ internal sealed class ExecCommand : CtlCommand
         Dictionary<string, string> variables;
         using (var connection = await run.ConnectAsync())
         {
-            variables = await ClusterClient.RereadAsync(
+            variables = await SecretClient.RereadAsync(
                 () => KeyVariables.ReadAsync(connection.Core, prefix, allowed));
         }
 

@@ -1,4 +1,5 @@
 using System.IO.Enumeration;
+using Kv.Client.Core.Messages;
 
 namespace Kv.Ctl.Commands;
 
@@ -7,6 +8,10 @@ internal static class KeyVariables
 {
     /// <summary>No system starts a program with a larger environment by default.</summary>
     private const int BytesMax = 2 << 20;
+
+    /// <summary>The number of rows whose secrets are read together. It bounds the memory for secrets that
+    /// turn out to be too large.</summary>
+    private const int RowsAtOnce = 100;
 
     /// <summary>The variables by which loaders, shells, runtimes and common tools find code to run.</summary>
     private static readonly string[] CodePatterns =
@@ -44,17 +49,17 @@ internal static class KeyVariables
             new RangePager(client, new() { Key = [.. prefix, 0], RangeEnd = KeyBytes.PrefixEnd(prefix) });
         while (await pager.NextAsync(CancellationToken.None) is { } page)
         {
-            foreach (var row in page)
+            await foreach (var (key, content) in RevealAsync(client, page))
             {
-                var (name, value) = (KvText.Decode(row.Key[prefix.Length..]), KvText.Decode(row.Value));
-                bytes += row.Key.Length + row.Value.Length;
+                var (name, value) = (KvText.Decode(key[prefix.Length..]), KvText.Decode(content));
+                bytes += key.Length + content.Length;
                 var problem = FindProblem(name, value, allowed);
                 problem ??=
                     bytes > BytesMax ? $"makes the environment larger than {BytesMax >> 20} MiB" : null;
                 problem ??= variables.TryAdd(name, value) ? null : "differs from another key only in case";
                 if (problem is not null)
                 {
-                    throw Refuse($"the key {KvText.Decode(row.Key)} {problem}");
+                    throw Refuse($"the key {KvText.Decode(key)} {problem}");
                 }
             }
         }
@@ -74,7 +79,7 @@ internal static class KeyVariables
 
         if (value.Contains('\0', StringComparison.Ordinal) || !KvText.IsText(value))
         {
-            return "has a value that is not text";
+            return "has a value that is not text and cannot be a variable; move the key, or store Base64";
         }
 
         var selectsCode =
@@ -82,6 +87,20 @@ internal static class KeyVariables
         return selectsCode && !allowed.Contains(name, StringComparer.OrdinalIgnoreCase)
             ? $"can decide which code runs; if you trust all who can write it, add --allow {name}"
             : null;
+    }
+
+    /// <summary>Returns the keys with their values, which for a secret is its content.</summary>
+    private static async IAsyncEnumerable<(byte[] Key, byte[] Value)> RevealAsync(
+        ClusterClient client, KeyValue[] page)
+    {
+        foreach (var rows in page.Chunk(RowsAtOnce))
+        {
+            var secrets = await new SecretClient(client, CancellationToken.None).RevealAsync(rows);
+            foreach (var row in rows)
+            {
+                yield return (row.Key, secrets.GetValueOrDefault(KvText.Decode(row.Key))?.Value ?? row.Value);
+            }
+        }
     }
 
     private static CtlException Refuse(string message) => new(ExitCode.Error, KeyText.Printable(message));

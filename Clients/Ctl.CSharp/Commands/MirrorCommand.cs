@@ -44,6 +44,7 @@ internal sealed class MirrorCommand : CtlCommand
     public override string Details => """
         Every 30 seconds, the number of copied changes is printed.
         Keys with a lease, such as those of locks, are skipped, because their copies would never expire.
+        A secret ends the command with an error, because only its own cluster can decrypt it.
         """;
 
     public override async Task RunAsync(Invocation run)
@@ -191,15 +192,27 @@ internal sealed class MirrorCommand : CtlCommand
 
     private async Task WriteAsync(Invocation run, Connection destination, IEnumerable<RequestOp> operations)
     {
-        foreach (var part in Split(operations, run.Get(_operations)))
+        // Creating an operation may fail, which must not leave a part of a revision at the destination.
+        foreach (var part in Split([.. operations], run.Get(_operations)))
         {
             await destination.WriteAsync(Rpc.Txn, new TxnRequest { Success = { part } });
             Interlocked.Add(ref _copied, part.Count);
         }
     }
 
-    private RequestOp Put(Invocation run, KeyValue pair) =>
-        new() { RequestPut = new PutRequest { Key = Rename(run, pair.Key), Value = pair.Value } };
+    /// <exception cref="CtlException">The key is a secret.</exception>
+    private RequestOp Put(Invocation run, KeyValue pair)
+    {
+        if (SecretValues.IsReference(pair.Value.ToCore()))
+        {
+            throw new CtlException(
+                ExitCode.Error,
+                $"the key {KeyText.Printable(pair.Key.ToCore())} is a secret, which make-mirror cannot copy: "
+                + "choose a --prefix without secrets, and write them to the destination with secret put");
+        }
+
+        return new() { RequestPut = new PutRequest { Key = Rename(run, pair.Key), Value = pair.Value } };
+    }
 
     /// <summary>Returns the key at the destination.</summary>
     private ByteString Rename(Invocation run, ByteString key)

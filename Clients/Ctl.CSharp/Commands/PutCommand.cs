@@ -7,7 +7,7 @@ namespace Kv.Ctl.Commands;
 
 internal sealed class PutCommand : CtlCommand
 {
-    private readonly Flag<string> _lease = Flag.Text("lease", "ID of the lease to attach the key to, in hexadecimal.", "0");
+    private readonly Flag<string> _lease = LeaseFlag();
     private readonly Flag<bool> _previous = Flag.Switch("prev-kv", "Print the previous value.");
     private readonly Flag<bool> _ignoreValue = Flag.Switch("ignore-value", "Keep the current value.");
     private readonly Flag<bool> _ignoreLease = Flag.Switch("ignore-lease", "Keep the current lease.");
@@ -22,6 +22,13 @@ internal sealed class PutCommand : CtlCommand
         Put -- before a key or value that starts with a dash: kvctl put KEY -- -x.
         """;
 
+    public static Flag<string> LeaseFlag() =>
+        Flag.Text("lease", "ID of the lease to attach the key to, in hexadecimal.", "0");
+
+    /// <exception cref="CtlException">The text is not the id of a lease.</exception>
+    public static long ParseLease(string text) => CtlException.Parse(
+        () => GoText.ParseLease(text), why => $"bad lease ID ({why}), expecting ID in Hex");
+
     /// <summary>Creates the request, also for a transaction.</summary>
     /// <param name="hasInput">Whether standard input may have the value.</param>
     /// <exception cref="CtlException">The arguments are invalid.</exception>
@@ -31,8 +38,7 @@ internal sealed class PutCommand : CtlCommand
         var ignoresValue = run.Get(_ignoreValue);
         Invocation.Require(words.Length > (hasInput || ignoresValue ? 0 : 1), "put command needs 1 argument and input from stdin or 2 arguments");
         Invocation.Require(!ignoresValue || words.Length == 1, "put command needs only 1 argument when 'ignore-value' is set");
-        var lease = CtlException.Parse(
-            () => GoText.ParseLease(run.Get(_lease)), why => $"bad lease ID ({why}), expecting ID in Hex");
+        var lease = ParseLease(run.Get(_lease));
         var value = ByteString.Empty;
         if (!ignoresValue)
         {

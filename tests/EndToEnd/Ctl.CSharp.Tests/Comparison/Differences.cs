@@ -53,6 +53,10 @@ internal static class Differences
             "`make-mirror` finds a key with a lease",
             "copies it without the lease",
             "skips it and reports the number, except under the name `etcdctl`"),
+        new(
+            "`make-mirror` finds a secret",
+            "copies only its reference, which a kvnode refuses",
+            "fails and names the key"),
         new("a key without a lease is below the name of a `lock` or `elect`", "waits for it", "ignores it"),
         new("`member --learner add`, and other switches before their command", "takes the next word as the value, and fails", "sets the switch"),
         new("the key of a `lock` or `elect` is deleted", "keeps running", "fails"),

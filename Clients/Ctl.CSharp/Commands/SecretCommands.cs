@@ -1,0 +1,109 @@
+using Kv.Ctl.CommandLine;
+using Kv.Ctl.Output;
+using Kv.Node.Protos;
+
+namespace Kv.Ctl.Commands;
+
+/// <summary>A command that takes exactly one key.</summary>
+internal abstract class SecretCommand(string name, string help, string usage) : CtlCommand(name, help, usage)
+{
+    public override IReadOnlyList<OutputFormat> Missing =>
+        [OutputFormat.Table, OutputFormat.Json, OutputFormat.Fields, OutputFormat.Protobuf];
+
+    /// <exception cref="CtlException">There is not exactly one key.</exception>
+    protected string KeyOf(Invocation run)
+    {
+        Invocation.Require(run.Words.Length == 1, $"secret {Name} takes one key");
+        Invocation.Require(run.Words[0].Length > 0, "the key is empty: check that its variable is set");
+        return run.Words[0];
+    }
+
+    protected static SecretClient SecretsOf(Connection connection) =>
+        new(connection.Core, CancellationToken.None);
+}
+
+internal sealed class SecretPutCommand : SecretCommand
+{
+    private readonly Flag<bool> _bytes = Flag.Switch("bytes", "Store exactly the input, as bytes.");
+    private readonly Flag<string> _lease = PutCommand.LeaseFlag();
+    private readonly Flag<string> _comment = ChangesCommand.CommentFlag();
+
+    public SecretPutCommand()
+        : base("put", "Stores a secret from standard input or a prompt.", "[options] <key>") =>
+        Add(_bytes, _lease, _comment);
+
+    public override IReadOnlyList<OutputFormat> Missing => [OutputFormat.Table];
+
+    public override string Details => """
+        A single line of text is stored without its line break. Several lines are stored unchanged, and so
+        is input that is not text: kvctl secret put KEY < FILE.
+        """;
+
+    public override bool ReadsInput(Invocation run) => true;
+
+    public override async Task RunAsync(Invocation run)
+    {
+        Invocation.Require(
+            run.Words.Length < 2,
+            "secret put takes only a key, because other users can see arguments: pass the secret on standard "
+            + "input, or type it at the prompt");
+        var lease = PutCommand.ParseLease(run.Get(_lease));
+        var secret = SecretInput.Read(KeyOf(run), run.Get(_bytes));
+        using var connection = await run.ConnectAsync();
+        var references = await SecretsOf(connection).StoreAsync([secret]);
+        var put = new PutRequest { Key = secret.Key.ToWire(), Value = references[0].ToWire(), Lease = lease };
+        run.Print(KeyReplies.Of(await connection.WriteAsync(Rpc.Put, put, comment: run.Get(_comment))));
+    }
+}
+
+internal sealed class SecretGetCommand()
+    : SecretCommand("get", "Prints the current value of a secret.", "<key>")
+{
+    public override string Details => """
+        A file or pipe gets exactly the value, without a line break after it.
+        """;
+
+    public override async Task RunAsync(Invocation run)
+    {
+        var key = KvText.Encode(KeyOf(run));
+        using var connection = await run.ConnectAsync();
+        var secret = await SecretsOf(connection).ReadAsync(key);
+        Invocation.Require(
+            Console.IsOutputRedirected || run.Output.IsHex || SecretValues.IsText(secret.Type),
+            "the secret is not text: redirect the output to a file, or add --hex",
+            ExitCode.Error);
+        run.Output.Bytes(secret.Value.ToWire());
+        if (!Console.IsOutputRedirected)
+        {
+            run.Output.Line();
+        }
+    }
+}
+
+internal sealed class SecretClearCommand : SecretCommand
+{
+    private readonly Flag<bool> _prefix =
+        Flag.Switch("prefix", "Clear all secrets whose keys start with the given key.");
+
+    public SecretClearCommand()
+        : base("clear", "Destroys the earlier versions of a secret.", "[options] <key>") => Add(_prefix);
+
+    public override string Details => """
+        Prints the number of destroyed versions. The current version stays, so delete the key first to
+        destroy all. No undo or restore of keys brings a destroyed version back.
+        """;
+
+    public override async Task RunAsync(Invocation run)
+    {
+        var key = KvText.Encode(KeyOf(run));
+        var end = run.Get(_prefix) ? KeyBytes.PrefixEnd(key) : null;
+        using var connection = await run.ConnectAsync();
+        var cleared = await SecretsOf(connection).ClearAsync(key, end);
+        // After a typing error, the user would believe that a leaked secret is gone.
+        Invocation.Require(
+            cleared.Keys > 0,
+            $"found no secret and no earlier version for {KeyText.Printable(KeyBytes.Describe(key, end))}",
+            ExitCode.Error);
+        run.Output.Line($"{cleared.Destroyed}");
+    }
+}
