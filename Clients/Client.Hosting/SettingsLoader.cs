@@ -42,7 +42,7 @@ internal sealed class SettingsLoader(
         }
 
         // The first read belongs to the caller's trace, but the listeners of later reloads do not.
-        var opening = Task.Run(OpenAsync);
+        var opening = Task.Run(() => PersistAsync(() => layout.OpenAsync(_client)));
         _following = SystemRuntime.RunDetached(() => FollowAsync(opening, publish));
         var hasWaited = isOptional && Earlier.Exists(one => one.HasWaitedInVain(options, StartupTimeout));
         Earlier.Clear();
@@ -61,14 +61,15 @@ internal sealed class SettingsLoader(
         if (_view is null && !isOptional)
         {
             Dispose();
-            throw _failure is null or KvUnavailableException
-                ? new KvUnavailableException(NotLoaded, _failure ?? _following.Exception?.InnerException)
-                : new KvException(NotLoaded, _failure.StatusCode, _failure);
+            var failure = _failure;
+            throw failure is null or KvUnavailableException
+                ? new KvUnavailableException(NotLoaded, failure ?? _following.Exception?.InnerException)
+                : new KvException(NotLoaded, failure.StatusCode, failure);
         }
     }
 
     public HealthCheckResult CheckHealth() =>
-        _invalid is null && _view is { Age: var age, Current.Revision: var revision }
+        _invalid is null && _failure is null && _view is { Age: var age, Current.Revision: var revision }
         ? new HealthCheckResult(
             age > AgeMax ? HealthStatus.Degraded : HealthStatus.Healthy,
             $"the settings were up to date {age.TotalSeconds:0} s ago",
@@ -91,12 +92,23 @@ internal sealed class SettingsLoader(
         try
         {
             var view = await opening.ConfigureAwait(false);
-            for (var snapshot = view.Current; ;
-                snapshot = await view.WaitForChangeAsync(snapshot).ConfigureAwait(false))
+            var known = new SettingsSecrets(_client);
+            while (true)
             {
-                Apply(snapshot, publish);
-                _view = view;
-                _settled.TrySetResult();
+                // Each attempt takes the newest keys, in which an unreadable secret may be corrected.
+                var (snapshot, secrets) = await PersistAsync(async () =>
+                {
+                    var newest = view.Current;
+                    return (newest, await known.TryReadAsync(newest).ConfigureAwait(false));
+                }).ConfigureAwait(false);
+                if (secrets is not null)
+                {
+                    Apply(snapshot, secrets, publish);
+                    (_view, _failure) = (view, null);
+                    _settled.TrySetResult();
+                }
+
+                await view.WaitForChangeAsync(snapshot).ConfigureAwait(false);
             }
         }
         catch (ObjectDisposedException)
@@ -105,13 +117,14 @@ internal sealed class SettingsLoader(
         }
     }
 
-    private async Task<KvView> OpenAsync()
+    /// <summary>Repeats a read until it succeeds, and reports each failure.</summary>
+    private async Task<T> PersistAsync<T>(Func<Task<T>> read)
     {
         while (true)
         {
             try
             {
-                return await layout.OpenAsync(_client).ConfigureAwait(false);
+                return await read().ConfigureAwait(false);
             }
             catch (KvException problem)
             {
@@ -130,12 +143,13 @@ internal sealed class SettingsLoader(
 
     /// <summary>Returns null if the settings are invalid. Logs each warning once for as long as it
     /// applies.</summary>
-    private IDictionary<string, string?>? Read(KvSnapshot snapshot)
+    private IDictionary<string, string?>? Read(
+        KvSnapshot snapshot, IReadOnlyDictionary<string, KvSecret> secrets)
     {
         try
         {
             HashSet<string> warnings = [];
-            var settings = layout.Read(snapshot, warning => warnings.Add(warning));
+            var settings = layout.Read(snapshot, secrets, warning => warnings.Add(warning));
             foreach (var warning in warnings.Except(_warnings))
             {
                 logger.SettingsAmbiguous(layout.Name, warning);
@@ -152,9 +166,11 @@ internal sealed class SettingsLoader(
         }
     }
 
-    private void Apply(KvSnapshot snapshot, Action<IDictionary<string, string?>> publish)
+    private void Apply(
+        KvSnapshot snapshot, IReadOnlyDictionary<string, KvSecret> secrets,
+        Action<IDictionary<string, string?>> publish)
     {
-        if (Read(snapshot) is not { } settings)
+        if (Read(snapshot, secrets) is not { } settings)
         {
             return;
         }
