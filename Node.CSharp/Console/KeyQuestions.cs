@@ -166,8 +166,10 @@ internal sealed class KeyQuestions(
                 foreach (var item in reply.Items)
                 {
                     keys++;
-                    bytes += question.InValues ? item.Row.ValueLength : 0;
-                    if (text.IsIn(item.Row.Key.Span) || (question.InValues && text.IsIn((await store.Values.ReadAsync(item.Row, token)).Span)))
+                    var inValue = question.InValues && !RowFacts.HasSecret(item.Row);
+                    bytes += inValue ? item.Row.ValueLength : 0;
+                    if (text.IsIn(item.Row.Key.Span)
+                        || (inValue && text.IsIn((await store.Values.ReadAsync(item.Row, token)).Span)))
                     {
                         items.Add(item);
                     }

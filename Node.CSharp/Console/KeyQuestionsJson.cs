@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.Json.Serialization;
 using Kv.Core.Mvcc;
+using Kv.Core.Secrets;
 
 namespace Kv.Node.Console;
 
@@ -66,9 +67,22 @@ internal sealed record FolderEntry(byte[]? Folder, int? Count, byte[]? Key, RowF
 /// <param name="Lease">The lease ID in decimal, as a string because it exceeds the precision of JavaScript numbers.</param>
 internal sealed record RowFacts(int Size, long ModRevision, string? Lease)
 {
-    public static RowFacts? Of(Row? row) => row is null
-        ? null
-        : new RowFacts(row.ValueLength, row.ModRevision, row.Lease == 0 ? null : row.Lease.ToString(CultureInfo.InvariantCulture));
+    /// <summary>If true, the size is only that of the reference.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsSecret { get; init; }
+
+    public static RowFacts? Of(Row? row)
+    {
+        if (row is null)
+        {
+            return null;
+        }
+
+        var lease = row.Lease == 0 ? null : row.Lease.ToString(CultureInfo.InvariantCulture);
+        return new(row.ValueLength, row.ModRevision, lease) { IsSecret = HasSecret(row) };
+    }
+
+    public static bool HasSecret(Row? row) => SecretReference.IdIn(row) != Guid.Empty;
 }
 
 /// <summary>Requests the keys in a range that differ between two revisions.</summary>

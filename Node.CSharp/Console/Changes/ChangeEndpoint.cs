@@ -40,7 +40,7 @@ internal sealed class ChangeEndpoint(ReplicatedStore store, RpcCatalog rpcs, Rpc
             ?? throw new JsonException("expected a range");
         using var link = new LocalLink(rpcs, gate, context);
         using var client = link.NewClient();
-        var page = await Task.Run(() => ExportPage.ReadAsync(client, order, stop), stop);
+        var page = await Task.Run(() => ExportPage.ReadAsync(client, store, order, stop), stop);
         return JsonSerializer.Serialize(page, ChangeJson.Default.ExportPage);
     });
 

@@ -36,6 +36,10 @@ internal sealed class ChangeOrder
     /// <summary>The new value of a single key; null to delete the key.</summary>
     public byte[]? Value { get; set; }
 
+    /// <summary>The type with which <see cref="Value"/> is stored as a secret; null for a plain
+    /// value.</summary>
+    public string? SecretType { get; set; }
+
     public long Lease { get; set; }
 
     /// <summary>The expected revision of a single key; 0 if the key must not exist.</summary>
@@ -50,7 +54,8 @@ internal sealed class ChangeOrder
     public Approval? Approval { get; set; }
 }
 
-internal sealed record ImportedKey(byte[]? Key, byte[]? Value);
+/// <param name="SecretType">Null for a plain value.</param>
+internal sealed record ImportedKey(byte[]? Key, byte[]? Value, string? SecretType);
 
 /// <summary>Names the preview that the user has confirmed.</summary>
 /// <param name="Id">Random bytes, which make the request safe to repeat.</param>

@@ -20,6 +20,7 @@ internal sealed class ChangeRun : IDisposable
     private readonly Call _call;
     private readonly ClusterClient _client;
     private readonly ChangeWriter _writer;
+    private readonly OrderedSecrets _secrets = new();
 
     public ChangeRun(LocalLink link, ChangeOrder order, CancellationToken stop)
     {
@@ -39,7 +40,7 @@ internal sealed class ChangeRun : IDisposable
         }
 
         var change = await PlanAsync(revision);
-        var isLarge = await CheckAsync(change);
+        var isLarge = await CheckAsync(_secrets.ForCheck(change));
         var all = change.Differences;
         var isSmall = all.Sum(one => (long)one.Key.Length + (one.After?.Value.Length ?? 0)) <= ShownBytesMax;
         var listed = all.OrderBy(one => one.After is null).ThenBy(one => one.Key, KeyBytes.Order);
@@ -122,6 +123,7 @@ internal sealed class ChangeRun : IDisposable
             return new("A lease of these keys has ended in the meantime.", IsCertain: false);
         }
 
+        await _secrets.StoreAsync(new SecretClient(_client, _call), change);
         await _writer.WriteAsync(approval.AllowLarge ? change with { AllowsLarge = true } : change, _call);
         return new(Conflict: null, IsCertain: true);
     }
@@ -142,9 +144,8 @@ internal sealed class ChangeRun : IDisposable
 
         var key = Required(_order.Key);
         var before = new KeyValue { Key = key, ModRevision = _order.ModRevision };
-        var after = _order.Value is { } value
-            ? new KeyValue { Key = key, Value = value, Lease = _order.Lease }
-            : null;
+        var after = _order.Value is { } value ? _secrets.RowOf(key, value, _order.SecretType) : null;
+        after?.Lease = _order.Lease;
         // The editor writes what an ordinary put could write.
         return new([new(before, after)]) { AllowsLarge = true };
     }
@@ -169,7 +170,7 @@ internal sealed class ChangeRun : IDisposable
     private List<KeyValue> ReadRows()
     {
         var rows = (_order.Rows ?? [])
-            .Select(row => new KeyValue { Key = Required(row?.Key), Value = row!.Value ?? [] }).ToList();
+            .Select(row => _secrets.RowOf(Required(row?.Key), row!.Value ?? [], row.SecretType)).ToList();
         var bytes = rows.Sum(row => (long)row.Key.Length + row.Value.Length);
         return KeyChange.ExceededLimit(rows.Count, bytes) is { } limit
             ? throw ChangeCall.TooLarge(_client, limit)

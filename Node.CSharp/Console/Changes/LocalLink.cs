@@ -47,6 +47,8 @@ internal sealed class LocalLink(RpcCatalog rpcs, RpcGate gate, HttpContext conte
             TxnRequest txn => await RunAsync(txn, attempt),
             ApplyRequest change => await ApplyAsync(change, attempt),
             LeaseCheckRequest lease => await CheckAsync(lease, attempt),
+            StoreSecretsRequest store =>
+                SecretWire.ToCore(await InvokeAsync(rpcs.StoreSecrets, store.ToWire(), attempt)),
             _ => throw new ArgumentOutOfRangeException(nameof(request)),
         };
         return (T)response;

@@ -84,6 +84,21 @@ export function putLines(key, value, lease, modRevision) {
   };
 }
 
+/** Writes a secret. The commands never contain it: they prompt for a line, and read other values from a file. */
+export function putSecretLines(key, { isText, isLine }, lease, modRevision) {
+  const leased = lease === '0' ? '' : ` --lease=${hex(lease)}`;
+  const file = `([IO.File]::ReadAll${isText ? 'Text' : 'Bytes'}("$PWD/value.bin")) -Secret`;
+  return {
+    kvctl: withArguments(`secret put${isText ? '' : ' --bytes'}${leased}`, [key], isLine ? '' : ' <value.bin'),
+    powershell: `Set-KvKey ${powershellText(key)} ${isLine ? '(Read-Host -AsSecureString)' : file}`
+      + `${lease === '0' ? '' : ` -LeaseId 0x${hex(lease)}`} -IfModRevision ${modRevision}`,
+  };
+}
+
+export function clearSecretLines(key) {
+  return { kvctl: withArguments('secret clear', [key]), powershell: `Clear-KvSecret ${powershellText(key)}` };
+}
+
 /** Deletes the key of a lock. kvctl spares a key that has been created again, and PowerShell asks first. */
 export function releaseLines(name, key, createRevision) {
   return {
@@ -132,9 +147,10 @@ export function powershellPrefix(bytes) {
   return powershellText(bytes.endsWith('/') ? bytes : `${bytes}*`);
 }
 
-/** Saves all keys in a folder to a file. */
-export function exportLines(folder, file) {
-  return { powershell: `Export-KvKey ${powershellText(file)}${folder === '' ? '' : ` -Prefix ${powershellText(folder)}`}` };
+/** Saves all keys in a folder to a file. secrets is "Include" or "Exclude"; empty if there are none. */
+export function exportLines(folder, file, secrets) {
+  const prefix = folder === '' ? '' : ` -Prefix ${powershellText(folder)}`;
+  return { powershell: `Export-KvKey ${powershellText(file)}${prefix}${secrets && ` -${secrets}Secrets`}` };
 }
 
 /** Undoes the changes since a revision. */

@@ -2,7 +2,7 @@
 
 import { fromText, labelled, utf8 } from './bytes.js';
 import { make, showCount } from './dom.js';
-import { formatJson } from './value.js';
+import { formatJson, isSecret } from './value.js';
 
 /** Number of unchanged lines around each change. */
 const context = 3;
@@ -15,6 +15,11 @@ const pairsMax = 4_000_000;
 
 /** Creates a list of the changed lines. JSON is compared in the same format, so that only changes of its content count. */
 export function showChanges(before, after) {
+  if (before !== after && (isSecret(before) || isSecret(after))) {
+    const text = isSecret(before) && isSecret(after) ? 'The secret has changed.' : 'Only one of the values is a secret.';
+    return make('p', { class: 'muted' }, text);
+  }
+
   const texts = [before, after].map(utf8);
   if (before === after || texts.includes(null)) {
     return make('p', { class: 'muted' }, before === after ? 'No changes.' : 'The values differ, but not both are text.');

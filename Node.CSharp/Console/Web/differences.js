@@ -4,7 +4,7 @@ import { call } from './api.js';
 import { after, labelled } from './bytes.js';
 import { explain } from './change.js';
 import { showChanges } from './diff.js';
-import { fill, make, showBytes } from './dom.js';
+import { fill, make, showListedSize } from './dom.js';
 import { readKey } from './keychange.js';
 import { showValue } from './value.js';
 
@@ -45,7 +45,7 @@ export async function showDifferences(element, prefix, from, to, onpick, signal)
     return make('li', null, make('button', { type: 'button', class: 'plain', onclick: () => onpick(atob(key)) },
       make('span', { class: `badge ${look}` }, kind),
       make('span', { class: 'name' }, labelled(atob(key))),
-      make('span', { class: 'muted' }, [before, now].filter(row => row).map(row => showBytes(row.size)).join(' → '))));
+      make('span', { class: 'muted' }, [before, now].filter(row => row).map(showListedSize).join(' → '))));
   }
 }
 

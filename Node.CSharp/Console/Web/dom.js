@@ -228,6 +228,11 @@ export function showBytes(count) {
   return `${unit > 0 && value < 10 ? value.toFixed(1) : Math.round(value)} ${units[unit]}`;
 }
 
+/** Shows the size of a key that the node has listed without its value. */
+export function showListedSize({ size, isSecret }) {
+  return isSecret ? 'secret' : showBytes(size);
+}
+
 /** 90 → "1 min 30 s". */
 export function showSeconds(count) {
   const seconds = Math.round(Number(count));

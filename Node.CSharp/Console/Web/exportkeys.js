@@ -7,6 +7,7 @@ import { exportLines } from './commands.js';
 import { fill, make, showCount } from './dom.js';
 import { footerLine, headerLine, keyLine } from './keyfile.js';
 import { drawList, showLeftOut } from './plan.js';
+import { readSecrets } from './secrets.js';
 import { save } from './value.js';
 
 const listedMax = 100;
@@ -16,39 +17,53 @@ export async function exportKeys(folder, { ranges, revision }, signal) {
   const name = `${(utf8(folder) ?? '').replace(/[^\w.-]+/g, '-').replace(/^-+|-+$/g, '') || 'keys'}.jsonl`;
   const progress = make('progress', { 'aria-label': 'Progress', hidden: true, value: 0 });
   const list = make('div', { class: 'planned' });
+  const secrets = make('select', { id: 'export-secrets' },
+    make('option', { value: '' }, 'Choose …'),
+    make('option', { value: 'Exclude' }, 'Leave them out'),
+    make('option', { value: 'Include' }, 'Include them, unencrypted'));
+  const question = make('div', { hidden: true }, make('label', { for: 'export-secrets' }, 'Secrets'), secrets);
   const ended = new AbortController();
   let at = revision;
-  /** { count, ownKeys }, or the error that prevented counting. */
+  /** { count, secretCount, ownKeys }, or the error that prevented counting. */
   let found = null;
   survey().catch(error => error).then(result => {
     found = result;
     list.dispatchEvent(new Event('checked', { bubbles: true }));
   });
   return proposeChange('Export', {
-    fields: progress,
+    fields: [question, progress],
     results: list,
     what() {
       if (found === null || found instanceof Error) {
         throw found ?? new Pending('Checking the keys …');
       }
 
-      const leftOut = showLeftOut(found);
-      if (found.count === 0) {
+      if (found.secretCount > 0 && secrets.value === '') {
+        throw new Error(`These keys include ${showCount(found.secretCount, 'secret')}. `
+          + 'Choose whether to include secrets or to leave them out.');
+      }
+
+      const leftOut = showLeftOut(found) + showSecrets();
+      if (countSaved() === 0) {
         throw new Error(`There are no keys to export.${leftOut}`);
       }
 
-      return `This saves ${showCount(found.count, 'key')} ${folder === '' ? '' : `in “${label(folder)}” `}`
+      return `This saves ${showCount(countSaved(), 'key')} ${folder === '' ? '' : `in “${label(folder)}” `}`
         + `at revision ${at} as ${name}, a text file that Import and Import-KvKey can read.${leftOut}`;
     },
-    lines: () => revision > 0 ? null : exportLines(folder, name),
+    lines: () => revision > 0 ? null : exportLines(folder, name, secrets.value),
     async act(closed) {
       const parts = [headerLine(at, folder)];
+      const includes = secrets.value === 'Include';
       let count = 0;
-      Object.assign(progress, { max: found.count, value: 0, hidden: false });
+      Object.assign(progress, { max: countSaved(), value: 0, hidden: false });
       for await (const { keys } of read(false, closed)) {
+        const rows = keys.filter(({ isSecret }) => includes || !isSecret)
+          .map(({ key, value, isSecret }) => ({ key: atob(key), value: atob(value), isSecret }));
+        const revealed = await readSecrets(rows.filter(({ isSecret }) => isSecret), closed);
         // Browsers can store blobs on disk.
-        parts.push(new Blob(keys.map(({ key, value }) => keyLine(atob(key), atob(value)))));
-        count += keys.length;
+        parts.push(new Blob(rows.map(row => keyLine(row.key, revealed.get(row.key) ?? row))));
+        count += rows.length;
         progress.value = count;
       }
 
@@ -60,18 +75,36 @@ export async function exportKeys(folder, { ranges, revision }, signal) {
     isDownload: true,
   }, signal).finally(() => ended.abort());
 
+  function countSaved() {
+    return found.count - (secrets.value === 'Include' ? 0 : found.secretCount);
+  }
+
+  function showSecrets() {
+    if (found.secretCount === 0) {
+      return '';
+    }
+
+    const counted = showCount(found.secretCount, 'secret');
+    return secrets.value === 'Include'
+      ? ` Anyone who can open the file can read its ${counted}.`
+      : ` It leaves out ${counted}.`;
+  }
+
   async function survey() {
     const listed = [];
-    let [count, ownKeys] = [0, 0];
+    let [count, secretCount, ownKeys] = [0, 0, 0];
     for await (const { keys, leftOut } of read(true, ended.signal)) {
-      listed.push(...keys.slice(0, listedMax - listed.length).map(({ key }) => atob(key)));
+      listed.push(...keys.slice(0, listedMax - listed.length));
       count += keys.length;
+      secretCount += keys.filter(({ isSecret }) => isSecret).length;
       ownKeys += leftOut;
     }
 
-    const items = listed.map(key => make('div', null, make('span', { class: 'name' }, labelled(key))));
+    const items = listed.map(({ key, isSecret }) => make('div', null,
+      make('span', { class: 'name' }, labelled(atob(key))), isSecret && make('span', { class: 'badge' }, 'secret')));
     fill(list, count > 0 && drawList(items, count));
-    return { count, ownKeys };
+    question.hidden = secretCount === 0;
+    return { count, secretCount, ownKeys };
   }
 
   /** Yields the pages of the export. The first response fixes the revision for all later ones. */

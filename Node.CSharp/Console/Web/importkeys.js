@@ -77,6 +77,6 @@ export async function importKeys(folder, separator, signal) {
     // A file of Export-KvKey does not name its folder.
     const from = file.folder ?? (file.rows.every(({ key }) => key.startsWith(to)) ? to : '');
     return file.rows
-      .map(({ key, value }) => ({ key: btoa(to + key.slice(from.length)), value: btoa(value) }));
+      .map(({ key, value, secretType }) => ({ key: btoa(to + key.slice(from.length)), value: btoa(value), secretType }));
   }
 }

@@ -3,11 +3,12 @@
 import { call } from './api.js';
 import { makeWriter } from './apply.js';
 import { fromText, label, utf8 } from './bytes.js';
-import { ConflictError, explain, proposeChange } from './change.js';
-import { deleteFolderLines, deleteLines, hex, putLines } from './commands.js';
+import { ConflictError, Pending, explain, proposeChange } from './change.js';
+import { deleteFolderLines, deleteLines, hex, putLines, putSecretLines } from './commands.js';
 import { showChanges } from './diff.js';
 import { fill, make, showBytes, showCount } from './dom.js';
 import { proposePlan } from './plan.js';
+import { isSecret, showSize } from './value.js';
 import { valueField } from './valuefield.js';
 
 /**
@@ -16,7 +17,10 @@ import { valueField } from './valuefield.js';
  */
 export async function editKey(key, row, signal, prefix = '') {
   const name = make('input', { id: 'edit-key', required: true, autocapitalize: 'none', spellcheck: 'false', value: utf8(prefix) ?? '' });
-  const value = valueField(row?.value ?? '', () => key === null ? name.value : utf8(key) ?? '');
+  const wasSecret = row !== null && isSecret(row.value);
+  const secret = make('input', { type: 'checkbox', checked: wasSecret, disabled: wasSecret });
+  const value = valueField(
+    wasSecret ? '' : row?.value ?? '', () => key === null ? name.value : utf8(key) ?? '', () => secret.checked);
   const changes = make('div');
   const lease = make('input', {
     id: 'edit-lease', autocapitalize: 'none', spellcheck: 'false', value: showLease(row),
@@ -32,10 +36,11 @@ export async function editKey(key, row, signal, prefix = '') {
   const write = makeWriter();
   /** The version that the text replaces, and the key for which that was read. */
   let [replaced, replacedKey] = [row, key];
-  const isDone = await proposeChange(key === null ? 'Add a key' : `Edit ${label(key)}`, {
+  const isDone = await proposeChange(key === null ? 'Add a key' : `${wasSecret ? 'Rotate' : 'Edit'} ${label(key)}`, {
     fields: [
       key === null && [make('label', { for: 'edit-key' }, 'Key'), name],
       value.elements,
+      make('label', { class: 'check' }, secret, 'Store as a secret'),
       changes,
       make('label', { for: 'edit-lease' }, 'Lease'),
       lease,
@@ -47,19 +52,35 @@ export async function editKey(key, row, signal, prefix = '') {
         [replaced, replacedKey] = [null, target()];
       }
 
-      fill(changes, replaced && [make('h3', null, 'Changes'), showChanges(replaced.value, bytes)]);
+      fill(changes, replaced && !secret.checked && [make('h3', null, 'Changes'), showChanges(replaced.value, bytes)]);
       if (target() === '') {
         throw new Error('Enter a key.');
       }
 
-      return `This writes ${showBytes(bytes.length)} to “${label(target())}”, ${replaced
+      if (secret.checked && bytes === '') {
+        throw new Pending('Enter the secret.');
+      }
+
+      const content = `${secret.checked ? 'a secret of ' : ''}${showBytes(bytes.length)}`;
+      const hidesLate = secret.checked && replaced && !isSecret(replaced.value);
+      return `This writes ${content} to “${label(target())}”, ${replaced
         ? `unless it has changed since revision ${replaced.modRevision}.`
-        : 'if there is no such key yet.'}`;
+        : 'if there is no such key yet.'}${hidesLate ? ' Its earlier values stay readable in the history.' : ''}`;
     },
     warning: value.problem,
-    lines: () => putLines(target(), value.bytes(), leaseId(), replaced?.modRevision ?? 0),
+    lines() {
+      const modRevision = replaced?.modRevision ?? 0;
+      const form = { isText: value.isText(), isLine: value.isText() && !/[\r\n]/.test(value.bytes()) };
+      return secret.checked
+        ? putSecretLines(target(), form, leaseId(), modRevision)
+        : putLines(target(), value.bytes(), leaseId(), modRevision);
+    },
     async act(closed, comment) {
       const order = writing(target(), value.bytes(), leaseId(), replaced?.modRevision ?? 0);
+      if (secret.checked) {
+        order.secretType = value.isText() ? 'text' : 'bytes';
+      }
+
       const written = target();
       // The user may have saved before the text was checked.
       if (await value.check().catch(() => false)) {
@@ -103,7 +124,7 @@ export async function editKey(key, row, signal, prefix = '') {
     }
 
     const message = `Someone else has saved revision ${theirs.modRevision} of this key. `
-      + 'Nothing was overwritten, and your text is kept. Compare both under “Changes”.';
+      + `Nothing was overwritten, and your text is kept.${secret.checked ? '' : ' Compare both under “Changes”.'}`;
     return new ConflictError(message + note, { ...options, button: 'Overwrite their version' });
   }
 
@@ -137,7 +158,7 @@ export async function restoreKey(key, old, signal) {
   const lease = now?.lease ?? '0';
   const write = makeWriter();
   return proposeChange('Restore a value', {
-    what: () => `This writes the value of revision ${old.modRevision} (${showBytes(old.value.length)}) to “${label(key)}” again`
+    what: () => `This writes the value of revision ${old.modRevision} (${showSize(old.value)}) to “${label(key)}” again`
       + `${now ? `, and replaces the value of revision ${modRevision}` : ', which does not exist now'}.`,
     warning: () => old.lease !== '0' && lease === '0' ? 'This value had a lease, but the restored key will never expire.' : null,
     lines: () => putLines(key, old.value, lease, modRevision),

@@ -2,16 +2,17 @@
 
 import { call, settings } from './api.js';
 import { label, utf8 } from './bytes.js';
-import { explain } from './change.js';
+import { explain, notifyFailure } from './change.js';
 import { hex } from './commands.js';
 import { copyKeys } from './copykeys.js';
-import { copyButton, fill, make, menu, setText, showBytes, showSeconds } from './dom.js';
+import { copyButton, fill, make, menu, setText, showSeconds } from './dom.js';
 import { deleteKey, editKey, readKey, restoreKey, rowOf } from './keychange.js';
 import { makeHistory } from './keyhistory.js';
 import { follow } from './live.js';
 import { timesOf } from './moment.js';
+import { clearSecret, readSecret, showSecret } from './secrets.js';
 import { addShortcuts } from './shortcuts.js';
-import { save, showValue } from './value.js';
+import { isSecret, save, showSize, showValue } from './value.js';
 
 /**
  * Shows a key at a revision, or keeps it up to date if the revision is 0. Offers changes if the user has permission.
@@ -51,17 +52,21 @@ export async function showKey(element, key, title, { revision, mayChange, onmove
 
   function show(now) {
     // Keep the buttons while the value changes, so that their menu stays open.
-    if (!row !== !now) {
-      fill(actions, now && offer());
+    if (!row !== !now || (now && isSecret(now.value) !== isSecret(row.value))) {
+      fill(actions, now && offer(isSecret(now.value)));
     }
 
     row = now;
+    const draw = row && revision === 0 && isSecret(row.value)
+      ? () => showSecret(row, signal, facts(row, signal))
+      : () => showValue(row.value, signal, facts(row, signal));
     fill(content, row === null
       ? make('p', { class: 'muted' }, revision > 0 ? 'This key did not exist then.' : 'This key does not exist now.')
-      : showValue(row.value, signal, facts(row, signal)));
+      : draw());
   }
 
-  function offer() {
+  function offer(hasSecret) {
+    const download = async () => save(hasSecret ? await readSecret(row, signal) : row.value);
     const edit = () => editKey(key, row, signal);
     const restore = () => restoreKey(key, row, signal);
     const mayCopy = settings.hasUsers || mayChange;
@@ -72,11 +77,13 @@ export async function showKey(element, key, title, { revision, mayChange, onmove
     return [
       mayChange && (revision > 0
         ? make('button', { class: 'primary', onclick: restore, title: 'Restore this value (r)' }, 'Restore this value')
-        : make('button', { onclick: edit, title: 'Edit (e)' }, 'Edit')),
+        : make('button', { onclick: edit, title: 'Edit (e)' }, hasSecret ? 'Rotate' : 'Edit')),
       menu('More', [
         mayCopy && ['Copy to …', () => copy({ revision })],
         mayChange && revision === 0 && ['Rename …', () => copy({ isMove: true })],
-        ['Download the value', () => save(row.value)],
+        (!hasSecret || revision === 0)
+          && ['Download the value', () => download().catch(error => notifyFailure(error, signal))],
+        mayChange && hasSecret && revision === 0 && ['Clear earlier versions …', () => clearSecret(key, signal)],
         mayChange && revision === 0 && ['Delete …', () => deleteKey(key, row, signal)],
       ]),
     ];
@@ -87,7 +94,7 @@ function facts(row, signal) {
   const written = make('span');
   timesOf([row.modRevision], signal).then(([time]) => time && setText(written, time), () => {});
   return make('dl', { class: 'facts' },
-    plainFact('Size', showBytes(row.value.length)),
+    plainFact('Size', showSize(row.value)),
     fact('Revision', row.modRevision),
     plainFact('Changed', written),
     fact('Version', row.version),

@@ -1,5 +1,6 @@
 // The file format of Export-KvKey, with one JSON object per line: a header, the keys, and their number. Text is stored as
-// "key" and "value", and other bytes as Base64 in "keyBytes" and "valueBytes".
+// "key" and "value", and other bytes as Base64 in "keyBytes" and "valueBytes". A secret has "secret" or "secretBytes"
+// and "type" instead of a value, so that a reader without secrets refuses the file.
 
 import { fromText, utf8 } from './bytes.js';
 
@@ -10,8 +11,10 @@ export function headerLine(revision, folder) {
   return line({ format, version: 1, revision, ...bytesOf('folder', folder) });
 }
 
-export function keyLine(key, value) {
-  return line({ ...bytesOf('key', key), ...bytesOf('value', value) });
+/** Only a secret has a type. */
+export function keyLine(key, { value, type }) {
+  const content = type === undefined ? bytesOf('value', value) : { ...bytesOf('secret', value), type };
+  return line({ ...bytesOf('key', key), ...content });
 }
 
 export function footerLine(count) {
@@ -19,7 +22,7 @@ export function footerLine(count) {
 }
 
 /**
- * Reads a file: { folder, rows: [{ key, value }] }. The folder is null if the file does not name it. Also accepts files that
+ * Reads a file: { folder, rows: [{ key, value, secretType }] }. The folder is null if the file does not name it. Also accepts files that
  * an editor has saved with another encoding or other line endings.
  * @throws an Error that names the line
  */
@@ -36,7 +39,10 @@ export function readKeyFile(bytes) {
 
   const rows = lines.slice(1, -1).map((_, at) => {
     const item = parse(lines, at + 1);
-    return { key: read(item, 'key', at + 2), value: read(item, 'value', at + 2) };
+    const field = name => read(item, name, at + 2);
+    return (item?.secret ?? item?.secretBytes) === undefined
+      ? { key: field('key'), value: field('value') }
+      : { key: field('key'), value: field('secret'), secretType: utf8(field('type')) ?? 'bytes' };
   });
   if (parse(lines, lines.length - 1)?.count !== rows.length) {
     throw new Error(`Line ${lines.length}: the file is incomplete: its last line must contain the number of keys.`);
@@ -82,7 +88,8 @@ function parse(lines, at) {
       return null;
     }
 
-    throw new Error(`Line ${at + 1}: ${error.message}`);
+    // The parser's message quotes a part of the line.
+    throw new Error(`Line ${at + 1}: ${/"secret(Bytes)?"\s*:/.test(lines[at]) ? 'invalid JSON' : error.message}`);
   }
 }
 

@@ -3,10 +3,11 @@
 import { explain } from './change.js';
 import { readChanges, showAuthor } from './changelog.js';
 import { showChanges } from './diff.js';
-import { fill, make, showBytes } from './dom.js';
+import { fill, make } from './dom.js';
 import { restoreKey } from './keychange.js';
 import { follow } from './live.js';
-import { showValue } from './value.js';
+import { clearSecret } from './secrets.js';
+import { isSecret, showSize, showValue } from './value.js';
 
 /** Maximum number of versions to keep and show. */
 const versionsMax = 500;
@@ -61,7 +62,7 @@ export function makeHistory(key, mayChange, signal) {
     const open = event => showVersion(version, event.target);
     return make('li', null,
       make('button', { disabled: version.isDeleted, onclick: open }, `Revision ${version.modRevision}`),
-      make('span', null, version.isDeleted ? 'deleted' : showBytes(version.value.length)),
+      make('span', null, version.isDeleted ? 'deleted' : showSize(version.value)),
       make('span', { class: 'record' },
         make('span', { class: 'muted' }, version.time?.toLocaleString()), ' ', showAuthor(version)));
   }
@@ -74,6 +75,8 @@ export function makeHistory(key, mayChange, signal) {
     fill(value,
       make('h3', null, `Value of revision ${version.modRevision}`),
       mayChange && make('button', { onclick: () => restoreKey(key, version, signal) }, 'Restore this value'),
+      mayChange && isSecret(version.value)
+        && [' ', make('button', { onclick: () => clearSecret(key, signal) }, 'Clear earlier versions …')],
       version.before !== null && [make('h3', null, 'Changes'), showChanges(version.before, version.value)],
       showValue(version.value, AbortSignal.any([signal, shown.signal])));
   }

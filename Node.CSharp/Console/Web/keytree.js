@@ -3,7 +3,7 @@
 
 import { call } from './api.js';
 import { after, label, labelled } from './bytes.js';
-import { fill, make, setText, showBytes } from './dom.js';
+import { fill, make, setText, showListedSize } from './dom.js';
 
 const rowHeight = 32;
 
@@ -280,7 +280,7 @@ export function makeTree(onpick, signal) {
       'aria-selected': String(item.name === selected),
       title: label(item.name),
     });
-    const size = isFolder ? item.count?.toLocaleString('en') ?? '' : showBytes(item.size);
+    const size = isFolder ? item.count?.toLocaleString('en') ?? '' : showListedSize(item);
     if (line.item === item.name && line.folder === folder) {
       setText(line.lastChild, size);
       return;

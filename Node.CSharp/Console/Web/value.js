@@ -1,7 +1,7 @@
 // Shows a value as text, JSON, hexadecimal bytes or an image. Its content is never interpreted as HTML.
 
 import { labelled, toArray, utf8, withoutOdd } from './bytes.js';
-import { copyButton, fill, make } from './dom.js';
+import { copyButton, fill, make, showBytes } from './dom.js';
 import { highlightYaml, looksLikeYaml } from './yaml.js';
 
 /** Number of bytes shown initially; a button shows the rest. */
@@ -31,8 +31,29 @@ const forms = {
 /** The last selected format, which is used for other values if it suits them. */
 let picked = null;
 
-/** Shows bytes in the most suitable format, and offers the others. The facts, if any, share a line with these offers. */
-export function showValue(bytes, signal, facts = null) {
+/** Whether the value of a key is the reference to a secret. */
+export function isSecret(value) {
+  return /^kv-secret:[0-9a-f]{32}$/.test(value);
+}
+
+/** The size of a reference says nothing about its secret. */
+export function showSize(value) {
+  return isSecret(value) ? 'secret' : showBytes(value.length);
+}
+
+/** Shows the value of a key. The facts, if any, share a line with the offered formats. */
+export function showValue(value, signal, facts = null) {
+  if (!isSecret(value)) {
+    return showContent(value, signal, facts);
+  }
+
+  return make('div', null,
+    facts && make('div', { class: 'about' }, facts),
+    make('p', { class: 'muted' }, 'This is a secret. Only its current version can be revealed.'));
+}
+
+/** Shows bytes in the most suitable format, and offers the others. */
+export function showContent(bytes, signal, facts = null) {
   const suitable = Object.keys(forms).filter(name => forms[name].suits(bytes));
   const content = make('div', { class: 'value', tabindex: 0, role: 'region', 'aria-label': 'Value' });
   const buttons = suitable.map(name => make('button', {

@@ -17,15 +17,16 @@ const hidden = /[\0-\x08\x0b\x0c\x0e-\x1f\x7f-\x9f]/;
 const typingMs = 300;
 
 /**
- * Creates the fields: { elements, bytes(), problem(), check() }. bytes() throws while the input is invalid. problem()
+ * Creates the fields: { elements, bytes(), isText(), problem(), check() }. bytes() throws while the input is invalid. problem()
  * explains why the text is not the JSON or YAML that it was or looks like; null if there is no problem. check() returns whether
- * it has found a new problem. name() returns the key, which may end in .yaml.
+ * it has found a new problem. name() returns the key, which may end in .yaml. While isSecret() is true, the text is
+ * not checked, because a check sends it to the node, and an error quotes it.
  */
-export function valueField(before, name) {
+export function valueField(before, name, isSecret) {
   const wasJson = formatJson(utf8(before) ?? '') !== null;
   /** Whether the value was valid YAML, once this is known. */
   let wasYaml = false;
-  const text = make('textarea', { id: 'edit-value', rows: 12, spellcheck: 'false' });
+  const text = make('textarea', { id: 'edit-value', rows: 12, spellcheck: 'false', autocomplete: 'off' });
   const form = make('select', { 'aria-label': 'Format of the value' }, make('option', null, 'Text'), make('option', null, 'Hex'));
   const file = make('input', { type: 'file', class: 'unseen', 'aria-label': 'Load the value from a file' });
   const format = make('button', { type: 'button', onclick: layOut }, 'Format');
@@ -79,6 +80,7 @@ export function valueField(before, name) {
 
       return bytes;
     },
+    isText: () => form.value === 'Text',
     problem,
     async check() {
       const known = problem();
@@ -87,8 +89,12 @@ export function valueField(before, name) {
     },
   };
 
+  function isChecked() {
+    return form.value === 'Text' && !isSecret();
+  }
+
   function isYaml() {
-    return form.value === 'Text' && formatJson(text.value) === null && (mustBeYaml() || looksLikeYaml(text.value));
+    return isChecked() && formatJson(text.value) === null && (mustBeYaml() || looksLikeYaml(text.value));
   }
 
   function mustBeYaml() {
@@ -96,7 +102,7 @@ export function valueField(before, name) {
   }
 
   function problem() {
-    const error = form.value === 'Text' && (wasJson || /^\s*\{/.test(text.value)) ? jsonError(text.value) : null;
+    const error = isChecked() && (wasJson || /^\s*\{/.test(text.value)) ? jsonError(text.value) : null;
     if (error) {
       const verdict = wasJson ? 'The value was valid JSON, and no longer is' : 'This is not valid JSON';
       return `${verdict}. Line ${lineOfJsonError(text.value)}: ${error.replace(/ at position .*/s, '')}`;

@@ -7,6 +7,7 @@ import { readChanges } from '../changelog.js';
 import { fill, make, setText, showBytes, table, tableRow } from '../dom.js';
 import { follow } from '../live.js';
 import { loadRights } from '../rights.js';
+import { isSecret } from '../value.js';
 
 export const title = 'Watch';
 
@@ -116,7 +117,9 @@ function drawEvent(row) {
     row.modRevision,
     drawKind(row),
     make('a', { href: link }, labelled(row.key)),
-    make('span', { class: 'muted' }, labelled(row.value.slice(0, valueMax)), size),
+    isSecret(row.value)
+      ? make('span', { class: 'badge' }, 'secret')
+      : make('span', { class: 'muted' }, labelled(row.value.slice(0, valueMax)), size),
   ]);
 }
 

@@ -1,0 +1,95 @@
+// Reads, reveals and clears secrets. The value of a secret's key is only a reference. The cluster audits each
+// read of the text, so the console reads it only on request.
+
+import { call } from './api.js';
+import { label } from './bytes.js';
+import { explain, proposeChange } from './change.js';
+import { clearSecretLines } from './commands.js';
+import { fill, make, showCount } from './dom.js';
+import { showContent } from './value.js';
+
+/** The limits of one request. */
+const keysMax = 1_000;
+const keyBytesMax = 512 << 10;
+
+/**
+ * Reads the secrets of rows { key, value }. Returns a map from each key to { value, type }.
+ * @throws an Error if a row is not the current version
+ */
+export async function readSecrets(rows, signal) {
+  const found = new Map();
+  for (let done = 0; done < rows.length;) {
+    let bytes = 0;
+    const batch = rows.slice(done, done + keysMax)
+      .filter(({ key }, at) => (bytes += key.length) <= keyBytesMax || at === 0);
+    const { secrets } = await call('/v3/secrets/read', { keys: batch.map(({ key }) => btoa(key)) }, signal);
+    // A large response ends early.
+    secrets.forEach((secret, at) => found.set(batch[at].key, contentOf(secret, batch[at])));
+    done += secrets.length;
+  }
+
+  return found;
+}
+
+function contentOf({ reference = '', value = '', type = '', is_lost: isLost }, row) {
+  const name = `The secret “${label(row.key)}”`;
+  if (atob(reference) !== row.value) {
+    throw new Error(`${name} has changed, and only its current version can be read.`);
+  }
+
+  if (isLost) {
+    throw new Error(`${name} has no value, because the cluster was restored without its data key.`);
+  }
+
+  return { value: atob(value), type };
+}
+
+/** Returns the bytes of a row's secret. */
+export async function readSecret(row, signal) {
+  return (await readSecrets([row], signal)).get(row.key).value;
+}
+
+/** Shows the current version of a secret, with a button that reveals its text. */
+export function showSecret(row, signal, facts) {
+  const content = make('div');
+  const button = make('button', { type: 'button', onclick: toggle }, 'Reveal');
+  /** Ends the shown text; null while it is hidden. */
+  let revealed = null;
+  hide();
+  return make('div', null, make('div', { class: 'about' }, facts, button), content);
+
+  function hide() {
+    revealed?.abort();
+    revealed = null;
+    fill(button, 'Reveal');
+    fill(content, make('p', { class: 'muted' }, 'This is a secret. The cluster audits each time it is revealed.'));
+  }
+
+  async function toggle() {
+    if (revealed) {
+      hide();
+      return;
+    }
+
+    revealed = new AbortController();
+    const ended = AbortSignal.any([signal, revealed.signal]);
+    fill(button, 'Hide');
+    const shown = await readSecret(row, ended)
+      .then(bytes => showContent(bytes, ended), error => make('p', { class: 'fault' }, explain(error)));
+    if (!ended.aborted) {
+      fill(content, shown);
+    }
+  }
+}
+
+export function clearSecret(key, signal) {
+  return proposeChange('Clear a secret', {
+    what: () => `This permanently destroys all versions of “${label(key)}” except for the current one. `
+      + 'Nobody can restore them from the history afterwards.',
+    lines: () => clearSecretLines(key),
+    act: () => call('/v3/secrets/clear', { key: btoa(key) }),
+    done: ({ destroyed = 0 }) => `${showCount(Number(destroyed), 'version')} destroyed.`,
+    button: 'Destroy',
+    isDangerous: true,
+  }, signal);
+}
