@@ -97,6 +97,7 @@ internal static class CommandTable
         Drive("Rename-Item kv:/$app kv:/$copy", MoveFolder),
 
         new KvctlRow("put $app/a new", Put),
+        new KvctlRow("secret put $app/d", PutSecret) { Input = "new\n" },
         new KvctlRow("del $app/a", Remove),
         new KvctlRow("del $app/ --prefix", RemoveFolder),
         new KvctlRow("del $app/ $app0 --range", RemoveFolder),
@@ -108,6 +109,7 @@ internal static class CommandTable
         new KvctlRow("task remove $finishedTask", OwnKeysOnly),
 
         Library((kv, at, _) => kv.PutAsync(at.App + "/a", "new"), Put),
+        Library((kv, at, _) => kv.PutSecretAsync(at.App + "/d", "new"), PutSecret),
         Library((kv, at, _) => kv.TryCreateAsync(at.App + "/d", "new"), Create),
         Library((kv, at, _) => kv.TryUpdateAsync(at.App + "/a", "new", at.Deployed), PutIfUnchanged),
         Library((kv, at, _) => kv.DeleteAsync(at.App + "/a"), Remove),
@@ -130,6 +132,9 @@ internal static class CommandTable
         Library((kv, at, _) => kv.CampaignAsync(at.FreeLock, "me"), OwnKeysOnly),
 
         Console(at => new { Action = "Write", Key = InApp(at, "d"), Value = Bytes("new") }, Create),
+        Console(
+            at => new { Action = "Write", Key = InApp(at, "d"), Value = Bytes("new"), SecretType = "text" },
+            Create with { Apply = keys => keys.ContainsKey("app/d") ? null : PutSecret.Apply(keys) }),
         Console(
             at => new { Action = "Write", Key = InApp(at, "a"), ModRevision = at.Deployed },
             RemoveIfUnchanged),

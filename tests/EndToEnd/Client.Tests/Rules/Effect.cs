@@ -20,6 +20,8 @@ internal sealed record Effect(Func<Keys, Keys?> Apply)
     public static readonly Effect Create =
         new(keys => keys.ContainsKey("app/d") ? null : keys.Add("app/d", "new")) { Compares = ["app/d"] };
 
+    public static readonly Effect PutSecret = new(keys => keys.SetItem("app/d", Scene.Secret));
+
     public static readonly Effect Remove = new(keys => keys.Remove("app/a")) { Removes = true };
 
     public static readonly Effect RemoveIfUnchanged =

@@ -13,6 +13,9 @@ internal sealed class Scene(KvClient admin, string id, bool isAmongTasks)
 {
     public const string Expiring = " (expiring)";
 
+    /// <summary>Stands for the value of any secret.</summary>
+    public const string Secret = "(secret)";
+
     public const string Comment = "why";
 
     public const string LockOwner = "pipeline";
@@ -91,14 +94,16 @@ internal sealed class Scene(KvClient admin, string id, bool isAmongTasks)
     {
         var entries = (await admin.GetAllAsync(Root)).Entries.Values.ToLookup(IsOwn);
         return new(
-            Index(entries[false], one => one.Value.ToString() + (one.LeaseId == 0 ? "" : Expiring)),
+            Index(entries[false], one => TextOf(one) + (one.LeaseId == 0 ? "" : Expiring)),
             Index(entries[true], one => $"revision {one.ModRevision}"));
 
         Keys Index(IEnumerable<KvEntry> some, Func<KvEntry, string> describe) =>
             some.ToImmutableSortedDictionary(one => one.Key[Root.Length..], describe, StringComparer.Ordinal);
     }
 
+    private static string TextOf(KvEntry entry) => entry.IsSecret ? Secret : entry.Value.ToString();
+
     private static bool IsOwn(KvEntry entry) => entry.Key.EndsWith("/record", StringComparison.Ordinal)
         || (entry.LeaseId != 0 && entry.Key.EndsWith($"/{entry.LeaseId:x}", StringComparison.Ordinal))
-        || entry.Value.ToString().StartsWith("kv-lock;", StringComparison.Ordinal);
+        || TextOf(entry).StartsWith("kv-lock;", StringComparison.Ordinal);
 }
