@@ -16,6 +16,15 @@ internal static class DataKeyText
     /// <exception cref="FormatException">A line is not a data key.</exception>
     public static List<byte[]> Parse(string text)
     {
+        var keys = ParseIntact(text, out var problem);
+        return problem is null ? keys : throw new FormatException(problem);
+    }
+
+    /// <summary>Returns the keys in the intact lines.</summary>
+    /// <param name="problem">Names the first other line; null if there is none.</param>
+    public static List<byte[]> ParseIntact(string text, out string? problem)
+    {
+        problem = null;
         List<byte[]> keys = [];
         foreach (var (index, line) in text.Split('\n', StringSplitOptions.TrimEntries).Index())
         {
@@ -27,7 +36,8 @@ internal static class DataKeyText
             var key = new byte[Cipher.KeyBytes];
             if (!Convert.TryFromBase64String(line.Split(' ')[^1], key, out _) || line != LineOf(key))
             {
-                throw new FormatException($"line {index + 1} is not a data key");
+                problem ??= $"line {index + 1} is not a data key";
+                continue;
             }
 
             keys.Add(key);

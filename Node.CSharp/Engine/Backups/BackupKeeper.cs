@@ -3,6 +3,7 @@ using Kv.Node.Engine.Replication;
 using Kv.Node.Engine.Snapshots;
 using Kv.Node.Platform.Threads;
 using Kv.Node.Protocol;
+using Kv.Node.Storage;
 using Kv.Node.Storage.Backups;
 using Kv.Node.Storage.Log;
 using Kv.Node.Storage.Times;
@@ -64,7 +65,7 @@ internal sealed class BackupKeeper : IDisposable
 
     public BackupKeeper(
         NodeContext node, ReplicationSubsystem replication, IBackupStore destination, AppliedLog log,
-        BackupIdentity identity, LogPins pins)
+        BackupIdentity identity, LogPins pins, DataKeyRing dataKeys)
     {
         // Nothing that gets this context can stop the node, or dates the backup by a clock that is outvoted.
         node = node with { OnFault = Fail, Host = node.Host with { Clock = replication.Clock } };
@@ -76,7 +77,8 @@ internal sealed class BackupKeeper : IDisposable
         _failures = new BackupFailures(node, _barrier);
         _peers = new BackupPeers(node, _store, _leadership, replication.Calls, identity);
         _reads = new TimedReads(node, _store);
-        _writer = new BackupWriter(node, destination, log, new BackupLocator(node, _store, destination, log, identity), _peers);
+        var locator = new BackupLocator(node, _store, destination, log, identity);
+        _writer = new BackupWriter(node, destination, log, locator, _peers, dataKeys);
         _upkeep = new BackupUpkeep(
             node, destination, _store.Values, _writer, _peers, new BackupFailures(node, _barrier),
             replication.Clock, () => _advancedAt);

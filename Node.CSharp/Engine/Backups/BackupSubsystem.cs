@@ -17,7 +17,7 @@ internal sealed class BackupSubsystem
 
         var log = pipeline.OpenLog();
         var own = new BackupIdentity(node.ClusterId, storage.Disk, DataDirectory.Backup(node.Options), log);
-        Keeper = new BackupKeeper(node, replication, destination, log, own, pins);
+        Keeper = new BackupKeeper(node, replication, destination, log, own, pins, storage.DataKeys);
         node.Timers.DiskWork.Every(BackupKeeper.CheckInterval, Keeper.Check);
     }
 

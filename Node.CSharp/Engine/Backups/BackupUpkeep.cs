@@ -123,6 +123,11 @@ internal sealed class BackupUpkeep(
 
         // A destination that refuses deletions or repairs still gets snapshots.
         var isFine = await TryAsync(() => PruneAsync(archive));
+        if (read.State.Secrets.IsEnabled)
+        {
+            isFine &= await TryAsync(() => BackupDataKeys.PruneAsync(archive, node.Stopping));
+        }
+
         isFine &= await TryAsync(() => _checker.StepAsync(archive, owner, read.State, node.Stopping));
         var (newest, index) = (await archive.NewestAsync(node.Stopping), read.State.AppliedIndex);
         Damaged = (await archive.ListDamagedAsync(node.Stopping)).Count;

@@ -1,5 +1,6 @@
 using Kv.Core.Apply;
 using Kv.Node.Diagnostics;
+using Kv.Node.Storage;
 using Kv.Node.Storage.Backups;
 using Kv.Node.Storage.Log;
 
@@ -26,6 +27,9 @@ internal sealed class BackupWriter
     private readonly BackupLocator _locator;
     private readonly BackupPeers _peers;
     private readonly PieceWriter _pieces;
+    private readonly DataKeyRing _ring;
+    private readonly BackupDataKeys _dataKeys;
+    private bool _hasNotedSecrets;
     private bool _isDetached;
     private DateTimeOffset _usedAt;
     private long _startedAt;
@@ -37,8 +41,11 @@ internal sealed class BackupWriter
     /// <summary>The last entry in the backup whose successor is missing here, and since when this is known.</summary>
     private (ulong Index, long Since)? _missing;
 
-    public BackupWriter(NodeContext node, IBackupStore destination, AppliedLog log, BackupLocator locator, BackupPeers peers)
+    public BackupWriter(
+        NodeContext node, IBackupStore destination, AppliedLog log, BackupLocator locator, BackupPeers peers,
+        DataKeyRing ring)
     {
+        (_ring, _dataKeys) = (ring, new BackupDataKeys(destination));
         (_node, _destination, _log, _locator, _peers) = (node, destination, log, locator, peers);
         _pieces = new PieceWriter(node.ClusterId, destination.Key, PutAsync);
         ProgressAt = node.Clock.GetTimestamp();
@@ -71,6 +78,7 @@ internal sealed class BackupWriter
             return Position;
         }
 
+        _dataKeys.Forget();
         (Position, _newest) = (null, default);
         Position = await _locator.FindAsync(catchUp, _node.Stopping);
         if (Position is { Owner: var owner } && Position.Stored != owner.StoredWith(_destination.Key))
@@ -91,6 +99,7 @@ internal sealed class BackupWriter
     /// <returns><see cref="LogCoverage.Deleted"/> if the backup has to continue with a snapshot.</returns>
     public async Task<LogCoverage> UploadAsync(StoreState state, long? complete)
     {
+        await UploadDataKeysAsync();
         IEnumerable<EntryView> entries = [];
         var coverage = Position?.End is null ? LogCoverage.Deleted
             : state.AppliedIndex < End.Last ? LogCoverage.Pending
@@ -120,6 +129,20 @@ internal sealed class BackupWriter
 
         _usedAt = _node.Clock.GetUtcNow();
         return coverage;
+    }
+
+    /// <summary>The ring has every key that the applied state needs, so no piece or snapshot of that state
+    /// reaches the backup before its keys.</summary>
+    private Task UploadDataKeysAsync()
+    {
+        var keys = _ring.Keys;
+        if (_destination.Keys.Count == 0 && !keys.IsEmpty && !_hasNotedSecrets)
+        {
+            _hasNotedSecrets = true;
+            _node.Logger.BackupLacksDataKeys(_destination.Address);
+        }
+
+        return _dataKeys.UploadAsync(keys, _node.Stopping);
     }
 
     /// <summary>Returns true if the destination still belongs to this cluster, and has the newest objects and a random part.</summary>

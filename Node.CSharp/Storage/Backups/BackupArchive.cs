@@ -54,10 +54,10 @@ internal sealed class BackupArchive
         var archive = new BackupArchive(store, catalog ?? new());
         archive.Snapshots = await ListSnapshotsAsync(store, token, archive._listed);
         archive._parts = [.. await store.ListWithCopiesAsync(BackupNames.Parts, token, archive._listed)];
-        AddMarks(BackupNames.Parts, archive._parts);
+        archive.AddMarks(BackupNames.Parts, archive._parts);
         foreach (var folder in archive.Snapshots.Where(name => name.Key is null).Select(name => BackupNames.Parts + name.PartPrefix))
         {
-            AddMarks(folder, await store.ListAsync(folder, token));
+            archive.AddMarks(folder, await store.ListAsync(folder, token));
         }
 
         var pieces = new List<LogPieceName>();
@@ -65,15 +65,25 @@ internal sealed class BackupArchive
         {
             var names = await store.ListAsync(BackupNames.Log + day, token);
             pieces.AddRange(names.Select(name => LogPieceName.Parse(day[..^1], name)).OfType<LogPieceName>());
-            AddMarks(BackupNames.Log + day, names);
+            archive.AddMarks(BackupNames.Log + day, names);
         }
 
         catalog?.Keep(archive.Snapshots);
         archive.Pieces = [.. pieces.OrderBy(piece => (piece.After, piece.Last, piece.From, piece.To))];
         return archive;
+    }
 
-        void AddMarks(string folder, IEnumerable<string> names) => archive.Marked.UnionWith(
-            names.Where(name => name.EndsWith(BackupNames.Damaged, StringComparison.Ordinal)).Select(name => folder + name[..^BackupNames.Damaged.Length]));
+    /// <summary>Lists the data keys. Only encrypted backups with secrets need this listing.</summary>
+    public async Task<DataKeyName[]> ListDataKeysAsync(CancellationToken token)
+    {
+        if (Store.Keys.Count == 0)
+        {
+            return [];
+        }
+
+        var names = await Store.ListWithCopiesAsync(BackupNames.DataKeys, token, _listed);
+        AddMarks(BackupNames.DataKeys, names);
+        return [.. names.Select(DataKeyName.Parse).OfType<DataKeyName>()];
     }
 
     /// <inheritdoc cref="BackupFiles.ListWithCopiesAsync"/>
@@ -266,6 +276,10 @@ internal sealed class BackupArchive
 
         return [.. uses.Where(use => use.Key != BackupNames.NoKey).OrderByDescending(use => use.Until).DistinctBy(use => use.Key)];
     }
+
+    private void AddMarks(string folder, IEnumerable<string> names) => Marked.UnionWith(
+        names.Where(name => name.EndsWith(BackupNames.Damaged, StringComparison.Ordinal))
+            .Select(name => folder + name[..^BackupNames.Damaged.Length]));
 
     private bool IsUsable(string path) => !Marked.Contains(path) && !_excluded.Contains(path);
 }

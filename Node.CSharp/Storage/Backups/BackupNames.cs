@@ -18,7 +18,11 @@ internal static class BackupNames
     /// <summary>The data that snapshots share. In the first layout, each snapshot has a folder here.</summary>
     public const string Parts = "parts/";
 
-    /// <summary>Has a second copy of <see cref="Snapshots"/> and <see cref="Parts"/>, because all restore points may need the same object.</summary>
+    /// <summary>The data keys of secrets, only in an encrypted backup.</summary>
+    public const string DataKeys = "data-keys/";
+
+    /// <summary>Has a second copy of <see cref="Snapshots"/>, <see cref="Parts"/> and <see cref="DataKeys"/>,
+    /// because all restore points may need the same object.</summary>
     public const string Copies = "copies/";
 
     /// <summary>One empty object per snapshot in progress.</summary>

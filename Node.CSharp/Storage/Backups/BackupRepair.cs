@@ -38,6 +38,13 @@ internal sealed class BackupRepair(BackupArchive archive, StoreState state, Valu
             }
         }
 
+        if (state.Secrets.IsEnabled)
+        {
+            var dataKeys = await archive.ListDataKeysAsync(token);
+            items.AddRange(dataKeys.Where(name => _store.CanRead(name.BackupKey))
+                .Select(name => new RetainedObject(name.Object)));
+        }
+
         return [.. items.OrderBy(item => item.Stored.Path, StringComparer.Ordinal)];
     }
 

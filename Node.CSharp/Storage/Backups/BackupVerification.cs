@@ -12,7 +12,8 @@ internal static class BackupVerification
     {
         using var downloads = archive.Verified = new DownloadCache(target);
         archive.Marked.Clear();
-        await foreach (var (message, remains) in FindAsync(archive, target, token))
+        HashSet<ulong> dataKeys = [];
+        await foreach (var (message, remains) in FindAsync(archive, target, dataKeys, token))
         {
             // The cluster prunes and uploads while this runs.
             if (remains(await BackupArchive.OpenAsync(archive.Store, token)))
@@ -21,14 +22,32 @@ internal static class BackupVerification
             }
         }
 
+        if (dataKeys.Count > 0)
+        {
+            var stored = await BackupDataKeys.ReadAsync(archive, _ => { }, token);
+            foreach (var id in dataKeys.Except(stored.Select(Cipher.IdOf)))
+            {
+                yield return $"the data key {DataKeyText.NameOf(id)} is missing or damaged, so a restore of "
+                    + "its secrets needs --data-key-file";
+            }
+        }
+
         var now = archive.BadCopies.Count > 0 ? await BackupArchive.OpenAsync(archive.Store, token) : archive;
+        if (archive.BadCopies.Count > 0 && dataKeys.Count > 0)
+        {
+            await now.ListDataKeysAsync(token);
+        }
+
         foreach (var (_, problem) in archive.BadCopies.Where(bad => now.Lists(BackupNames.Copies + bad.Key)))
         {
             yield return $"{problem}; the other copy is intact";
         }
     }
 
-    private static async IAsyncEnumerable<Finding> FindAsync(BackupArchive archive, string? target, [EnumeratorCancellation] CancellationToken token)
+    /// <param name="dataKeys">Receives the data keys that the encrypted states need.</param>
+    private static async IAsyncEnumerable<Finding> FindAsync(
+        BackupArchive archive, string? target, HashSet<ulong> dataKeys,
+        [EnumeratorCancellation] CancellationToken token)
     {
         var timeline = await BackupTimeline.OfAsync(archive, token);
         if (timeline.Snapshots[^1].Problem is BackupStoreException keyMissing)
@@ -69,6 +88,7 @@ internal static class BackupVerification
                 state = loaded;
             }
 
+            NoteDataKeys(name.Key);
             bool HasGap(BackupArchive listing) => listing.IsLogLost ? name == archive.Snapshots[^1] : listing.HasGap(name, next);
             if (HasGap(archive))
             {
@@ -84,10 +104,20 @@ internal static class BackupVerification
                     // The cluster may have marked it, and uploaded its entries again.
                     yield return new(bad, now => piece.After >= now.LogStart && (now.CanRead(piece) || now.EndAfter(piece.After) < piece.Last));
                 }
+
+                NoteDataKeys(piece.Key);
             }
         }
 
         state?.Dispose();
+
+        void NoteDataKeys(string? backupKey)
+        {
+            if (state is not null && backupKey is not (null or BackupNames.NoKey))
+            {
+                dataKeys.UnionWith(state.State.Secrets.NeededKeys);
+            }
+        }
     }
 
     private static async Task<string?> TryAsync(Func<Task> restore)

@@ -27,6 +27,9 @@ internal sealed class RestoredState : IDisposable
     /// <summary>What is missing or may be outdated; empty unless this is a partial restore.</summary>
     public List<string> Losses { get; private init; } = [];
 
+    /// <summary>The data keys in the backup, once a restore has read them.</summary>
+    public List<byte[]> DataKeys { get; } = [];
+
     /// <summary>Its revision and time, for messages.</summary>
     public string Point => PointAs(State.Revision);
 
