@@ -7,20 +7,20 @@ namespace Kv.Client;
 /// <summary>Downloads a member's snapshot for kvctl and kvnode. Keep-alive pings end the download if the member freezes.</summary>
 internal static class SnapshotDownload
 {
-    /// <summary>Writes and verifies the file, and returns the member's version if it reports one.</summary>
+    /// <summary>Writes and verifies the file.</summary>
     /// <exception cref="KvException">The download failed.</exception>
-    public static async Task<string> RunAsync(Connection connection, Stream file, TimeSpan? limit)
+    public static async Task<SavedSnapshot> RunAsync(Connection connection, Stream file, TimeSpan? limit)
     {
         try
         {
             // A login without a time limit would be repeated forever.
             await connection.ConnectAsync().ConfigureAwait(false);
             // Repeating a download without a time limit might never end.
-            var version = await connection.RunAsync(
+            var saved = await connection.RunAsync(
                 (member, options) => CopyAsync(file, member, options), isRepeatable: false, limit)
                 .ConfigureAwait(false);
             Verify(file);
-            return version;
+            return saved;
         }
         catch (KvOutcomeUnknownException problem)
         {
@@ -28,17 +28,18 @@ internal static class SnapshotDownload
         }
     }
 
-    private static async Task<string> CopyAsync(Stream file, MemberChannel member, CallOptions options)
+    private static async Task<SavedSnapshot> CopyAsync(Stream file, MemberChannel member, CallOptions options)
     {
-        var version = "";
+        var (version, dataKeys) = ("", "");
         using var call = member.Invoker.AsyncServerStreamingCall(Rpc.Snapshot, null, options, new SnapshotRequest());
         while (await call.ResponseStream.MoveNext().ConfigureAwait(false))
         {
             await file.WriteAsync(call.ResponseStream.Current.Blob.Memory).ConfigureAwait(false);
             version = call.ResponseStream.Current.Version is { Length: > 0 } sent ? sent : version;
+            dataKeys += call.ResponseStream.Current.DataKeys;
         }
 
-        return version;
+        return new(version, dataKeys);
     }
 
     /// <summary>Compares the hash at the end of the file with its content.</summary>
@@ -57,3 +58,7 @@ internal static class SnapshotDownload
         }
     }
 }
+
+/// <param name="Version">The member's version; empty if it reports none.</param>
+/// <param name="DataKeys">The ids of the data keys that its secrets need; empty without secrets.</param>
+internal sealed record SavedSnapshot(string Version, string DataKeys);

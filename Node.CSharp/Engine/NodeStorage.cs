@@ -95,7 +95,7 @@ internal sealed partial class NodeStorage : IDisposable
             if (origin?.State is { AppliedIndex: > 0 } restored)
             {
                 var cluster = new ClusterIdentity(restored.ClusterId, origin.MemberId, restored.Members);
-                RestoredDirectory.WriteLocked(disk, options, cluster, restored, wal);
+                RestoredDirectory.WriteLocked(disk, options, cluster, restored, wal, origin.DataKeys);
                 plan = await inspection.DecideAsync(search, files, host.Threads, token);
             }
 

@@ -19,7 +19,7 @@ internal sealed class DataKeyRing
     /// limit.</summary>
     private const int AcceptedMax = 2 * KeysMax;
 
-    private const int FileBytesMax = 128 * AcceptedMax;
+    public const int FileBytesMax = 128 * AcceptedMax;
 
     private readonly IDisk _disk;
     private readonly NodeOptions _options;

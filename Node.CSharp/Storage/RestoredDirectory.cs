@@ -70,13 +70,20 @@ internal static class RestoredDirectory
 
     /// <summary>Writes the directory durably.</summary>
     /// <param name="directoryLock">Disposed with the log; null to lock its directory here.</param>
+    /// <param name="dataKeys">The keys of the secrets; null if the caller stores them.</param>
     public static void Write(
-        IDisk disk, NodeOptions options, ClusterIdentity cluster, StoreState state, WalOptions? wal = null, IDisposable? directoryLock = null)
+        IDisk disk, NodeOptions options, ClusterIdentity cluster, StoreState state, WalOptions? wal = null,
+        IDisposable? directoryLock = null, IReadOnlyList<byte[]>? dataKeys = null)
     {
         disk.CreateDirectory(options.DataDir);
         var mark = new Markers(disk, options).Restore;
         mark.Create();
         new SnapshotStore(disk, DataDirectory.Snapshots(options), cluster.ClusterId).Save(state);
+        if (dataKeys is not null)
+        {
+            DataKeyFiles.Store(disk, options, state, dataKeys);
+        }
+
         var identity = new WalIdentity(cluster.ClusterId, cluster.MemberId);
         using (var log = WriteAheadLog.Create(disk, DataDirectory.Log(options), identity, wal, directoryLock: directoryLock))
         {
@@ -89,7 +96,9 @@ internal static class RestoredDirectory
     }
 
     /// <summary>Writes a directory that the caller keeps locked. It has no log, but may have the remains of an unfinished start.</summary>
-    public static void WriteLocked(IDisk disk, NodeOptions options, ClusterIdentity cluster, StoreState state, WalOptions? wal)
+    public static void WriteLocked(
+        IDisk disk, NodeOptions options, ClusterIdentity cluster, StoreState state, WalOptions? wal,
+        IReadOnlyList<byte[]> dataKeys)
     {
         new RosterFile(disk, options).Delete();
         foreach (var name in disk.List(DataDirectory.Snapshots(options)).Where(name => SnapshotFormat.TryParseName(name, out _, out _)))
@@ -97,7 +106,7 @@ internal static class RestoredDirectory
             disk.Delete(Path.Combine(DataDirectory.Snapshots(options), name));
         }
 
-        Write(disk, options, cluster, state, wal, directoryLock: Stream.Null);
+        Write(disk, options, cluster, state, wal, directoryLock: Stream.Null, dataKeys);
     }
 
     private static bool IsInUse(string directory) => File.Exists(directory) || ContentOf(directory).Any();

@@ -16,7 +16,7 @@ internal sealed class SecretClient(ClusterClient client, Call call)
     private const int RequestBytes = 512 << 10;
 
     /// <summary>The time that a member gets to encrypt all versions again.</summary>
-    private static readonly TimeSpan ReplacementTimeout = TimeSpan.FromMinutes(30);
+    public static readonly TimeSpan ReplacementTimeout = TimeSpan.FromMinutes(30);
 
     /// <summary>Repeats a read of keys and their secrets that a rotation, a compaction or a restore has
     /// interrupted. So all values belong to one revision.</summary>

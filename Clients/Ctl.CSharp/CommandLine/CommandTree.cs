@@ -39,6 +39,9 @@ internal static class CommandTree
             new DowngradeCommand("enable"), new DowngradeCommand("cancel"))),
         ("snapshot", () => new CommandGroup(
             "snapshot", "Manages snapshots.", new SnapshotSaveCommand(), new SnapshotStatusCommand(), new SnapshotRestoreCommand())),
+        ("data-key", () => new CommandGroup(
+            "data-key", "Manages the key that encrypts secrets.", new DataKeySaveCommand(),
+            new DataKeyReplaceCommand())),
         ("make-mirror", () => new MirrorCommand()),
         ("check", () => new CommandGroup("check", "Measures the cluster.", new CheckPerfCommand(), new CheckDatascaleCommand())),
         ("auth", () => new CommandGroup("auth", "Enables or disables authentication.", new AuthCommand("enable"), new AuthCommand("disable"), new AuthStatusCommand())),

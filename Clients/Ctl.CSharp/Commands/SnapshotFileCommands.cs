@@ -54,6 +54,8 @@ internal sealed class SnapshotRestoreCommand : CtlCommand
             Flag.Text("initial-cluster", "Members of the new cluster: comma-separated name=URL pairs."),
             Flag.Text("initial-cluster-token", "Distinguishes clusters created with the same URLs.", "etcd-cluster"),
             Flag.Text("initial-advertise-peer-urls", "Peer URLs of the member.", "http://localhost:2380"),
+            Flag.Text("data-key-file", "File with the data keys of the secrets, from data-key save."),
+            Flag.Switch("without-secrets", "If a data key is missing, continue without its secrets."),
             Flag.Switch("skip-hash-check", "Accept a file whose checksum is missing or wrong."),
             Flag.Number("bump-revision", "Increase the revision by exactly this number; 0: keep it."),
             Flag.Text("bump-time", "The current time, the same for all members; sets the default increase."),
@@ -90,6 +92,12 @@ internal static class NodeProgram
         var error = process.StandardError.ReadToEndAsync();
         var output = await process.StandardOutput.ReadToEndAsync();
         await process.WaitForExitAsync();
+        if (process.ExitCode == 0 && !ProgramName.IsEtcdctl)
+        {
+            var warnings = (await error).Replace("kvnode: warning:", "Warning:", StringComparison.Ordinal);
+            await Console.Error.WriteAsync(warnings);
+        }
+
         return process.ExitCode == 0
             ? output
             : throw new CtlException(ExitCode.Error, (await error).Trim().Replace("kvnode: ", "", StringComparison.Ordinal));

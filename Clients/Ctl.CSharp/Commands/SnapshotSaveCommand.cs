@@ -21,10 +21,11 @@ internal sealed class SnapshotSaveCommand() : CtlCommand("save", "Saves a snapsh
             await connection.ReadAsync(Rpc.Range, new RangeRequest { Key = ByteString.CopyFromUtf8("health") });
         }
 
-        string version;
+        SavedSnapshot saved;
         try
         {
-            version = await PrivateFiles.WriteWholeAsync(path, file => SnapshotDownload.RunAsync(connection, file, run.Unlimited));
+            saved = await PrivateFiles.WriteWholeAsync(
+                path, file => SnapshotDownload.RunAsync(connection, file, run.Unlimited));
         }
         catch (Exception problem) when (problem is IOException or UnauthorizedAccessException)
         {
@@ -32,9 +33,15 @@ internal sealed class SnapshotSaveCommand() : CtlCommand("save", "Saves a snapsh
         }
 
         run.Output.Line($"Snapshot saved at {path}");
-        if (run.Output.Is36 && version.Length > 0)
+        if (run.Output.Is36 && saved.Version.Length > 0)
         {
-            run.Output.Line($"Server version {version}");
+            run.Output.Line($"Server version {saved.Version}");
+        }
+
+        if (saved.DataKeys.Length > 0 && !ProgramName.IsEtcdctl)
+        {
+            var notice = DataKeyFile.Notice(path, saved.DataKeys, DataKeyFile.CtlCommand);
+            await Console.Error.WriteLineAsync($"Warning: {notice}");
         }
     }
 }

@@ -4,6 +4,7 @@ using System.Text.Json.Serialization;
 using Kv.Core.Apply;
 using Kv.Core.Auth;
 using Kv.Node.Peers;
+using Kv.Node.Storage;
 using Kv.Node.Storage.Values;
 
 namespace Kv.Node.Api.Inventories;
@@ -33,6 +34,14 @@ internal sealed record Inventory
     public string[] MemberIds { get; init; } = [];
 
     public string[] PeerUrls { get; init; } = [];
+
+    /// <summary>The data keys that a restore needs besides this source; null if there are none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string[]? MissingDataKeys { get; init; }
+
+    public Inventory Lacking(ulong[] dataKeys) => dataKeys is []
+        ? this
+        : this with { MissingDataKeys = Array.ConvertAll(dataKeys, DataKeyText.NameOf) };
 
     public static async Task<Inventory> OfAsync(StoreState state, ValueReader values, CancellationToken token)
     {

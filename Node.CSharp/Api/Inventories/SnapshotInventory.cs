@@ -5,6 +5,7 @@ using System.Text.Json;
 using Google.Protobuf;
 using Kv.Core.Apply;
 using Kv.Node.Platform;
+using Kv.Node.Storage;
 using Kv.Node.Storage.EtcdFile;
 
 namespace Kv.Node.Api.Inventories;
@@ -43,7 +44,8 @@ internal sealed class SnapshotInventory
 
         // Only rows can make an import inconsistent, and this import has none.
         var state = found._state.Complete(0, [new Member(1, "", [], [], false)], [], 1, 1)!;
-        return Inventory.Of(state, found._members, found._removed) with
+        var dataKeys = RestoreKeys.Missing(state, []);
+        return Inventory.Of(state, found._members, found._removed).Lacking(dataKeys) with
         {
             Index = found._index,
             Locks = found._claims.List(state.FindLease),
@@ -66,6 +68,15 @@ internal sealed class SnapshotInventory
                 break;
             case EtcdBuckets.AuthUsers:
                 _state.AddUser(AuthCodec.DecodeUser(key, value));
+                break;
+            case EtcdBuckets.Changes:
+                // These blocks have the secrets, and must not be newer than the state, which has no rows.
+                _state.CompactAt(StateImport.RevisionMax);
+                if (!_state.AddChanges(value.ToArray()))
+                {
+                    throw new FormatException("invalid records of revisions");
+                }
+
                 break;
             case EtcdBuckets.Key when LockClaims.MayBeClaim(RowReader.UserKey(value)):
                 // The row of a deletion has no lease, so it ends the claim.

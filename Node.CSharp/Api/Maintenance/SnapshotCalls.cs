@@ -1,11 +1,13 @@
 using System.Diagnostics;
 using Google.Protobuf;
 using Grpc.Core;
+using Kv.Core.Apply;
 using Kv.Node.Api.Auth;
 using Kv.Node.Api.Responses;
 using Kv.Node.Engine.Replication;
 using Kv.Node.Protocol;
 using Kv.Node.Protos;
+using Kv.Node.Storage;
 using Kv.Node.Storage.EtcdFile;
 
 namespace Kv.Node.Api.Maintenance;
@@ -32,17 +34,22 @@ internal sealed class SnapshotCalls(ReplicatedStore store, ResponseLoader loader
         var kept = Math.Clamp(store.State.SizeBytes - store.State.DiskBytes, 0, StateBytesMax);
         using var delivery = await loader.BeginStreamAsync(ResponseLoader.ScanBytes + kept, identity.Recipient, token);
         using var reading = MaintenanceMetrics.Reading();
-        var image = EtcdFileWriter.Of(store.State, token);
+        var (image, dataKeys) = Describe(store.State, token);
         var remaining = image.Bytes;
         await foreach (var blob in SnapshotTrailer.AppendAsync(BlobsAsync(image.PiecesAsync(store.Values, token))))
         {
             // The checksum does not count.
             remaining = Math.Max(0, remaining - blob.Length);
-            await delivery.WaitAsync(WriteAsync(responses, blob, remaining, token));
+            await delivery.WaitAsync(WriteAsync(responses, blob, remaining, dataKeys, token));
+            dataKeys = "";
         }
 
         MaintenanceMetrics.CountSnapshot(started);
     }
+
+    private static (EtcdFileWriter Image, string DataKeys) Describe(
+        StoreState state, CancellationToken token) =>
+        (EtcdFileWriter.Of(state, token), RestoreKeys.Names(RestoreKeys.Missing(state, [])));
 
     /// <summary>Divides a file into blobs. Each is valid until the next one is requested.</summary>
     private static async IAsyncEnumerable<ReadOnlyMemory<byte>> BlobsAsync(IAsyncEnumerable<ReadOnlyMemory<byte>> pieces)
@@ -74,13 +81,15 @@ internal sealed class SnapshotCalls(ReplicatedStore store, ResponseLoader loader
     /// <summary>gRPC and the JSON gateway have serialized the message when the write completes, so the buffer can be
     /// reused.</summary>
     private static Task WriteAsync(
-        IAsyncStreamWriter<SnapshotResponse> responses, ReadOnlyMemory<byte> blob, long remaining, CancellationToken token) =>
+        IAsyncStreamWriter<SnapshotResponse> responses, ReadOnlyMemory<byte> blob, long remaining,
+        string dataKeys, CancellationToken token) =>
         responses.WriteAsync(
             new SnapshotResponse
             {
                 Blob = UnsafeByteOperations.UnsafeWrap(blob),
                 RemainingBytes = (ulong)remaining,
                 Version = EtcdVersion.Storage,
+                DataKeys = dataKeys,
             },
             token);
 }

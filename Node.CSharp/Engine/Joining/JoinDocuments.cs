@@ -56,7 +56,8 @@ internal sealed record JoinReply(JoinAction Action, string Obstacle, ulong Commi
 internal sealed record InitRequest(ulong Nonce = 0, string PasswordHash = "", RestoreSource? Restore = null) : IPeerDocument
 {
     [JsonIgnore]
-    public bool IsValid => (PasswordHash.Length > 0) == (Restore is null) && Restore is not { Bump: < 0 };
+    public bool IsValid => (PasswordHash.Length > 0) == (Restore is null) && Restore is not { Bump: < 0 }
+        && Array.TrueForAll(Restore?.DataKeys ?? [], key => key is { Length: Storage.Cipher.KeyBytes });
 }
 
 /// <summary>A snapshot file or a backup, as seen from the node that restores it.</summary>
@@ -64,9 +65,12 @@ internal sealed record InitRequest(ulong Nonce = 0, string PasswordHash = "", Re
 /// <param name="Bump">The number of revisions to skip.</param>
 /// <param name="HasDefaultBump">True if the node may derive a better number from the saved revision.</param>
 /// <param name="AllowsOpen">Whether to restore data in which authentication is disabled.</param>
+/// <param name="DataKeys">The keys from the user's file; null for none.</param>
+/// <param name="WithoutSecrets">Whether to continue without the secrets whose keys are missing.</param>
 internal sealed record RestoreSource(
     string File, string Backup, string KeyFile, long? Before, long? Revision, long Bump,
-    bool AllowsPartial = false, bool HasDefaultBump = false, bool AllowsOpen = false);
+    bool AllowsPartial = false, bool HasDefaultBump = false, bool AllowsOpen = false,
+    byte[][]? DataKeys = null, bool WithoutSecrets = false);
 
 /// <param name="ClusterId">0 if no cluster was created.</param>
 /// <param name="IsFinal">True if repeating the request will not solve the problem.</param>

@@ -188,5 +188,8 @@ internal sealed class Joiner(NodeOptions options, IPeerQuestions peers, HostServ
 /// <param name="Values">Holds the large values of a restored state until it is saved.</param>
 internal sealed record MemberOrigin(ulong MemberId, StoreState State, IDisposable? Values = null, RestoreReport? Restored = null) : IDisposable
 {
+    /// <summary>The keys for the secrets of a restored state.</summary>
+    public IReadOnlyList<byte[]> DataKeys { get; init; } = [];
+
     public void Dispose() => Values?.Dispose();
 }

@@ -42,6 +42,7 @@ internal static class ForcedCluster
         }
         else
         {
+            RestoreKeys.RequireForForcedStart(storage.DataKeys, latest, options);
             (storage.HardState, storage.Entries) = Make(storage, latest, clock.GetUtcNow(), logger);
         }
 

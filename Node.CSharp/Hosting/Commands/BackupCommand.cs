@@ -1,12 +1,14 @@
 using System.Globalization;
 using System.Text;
 using System.Text.Json;
+using Kv.Client.Core;
 using Kv.Core.Mvcc;
 using Kv.Node.Api.Inventories;
 using Kv.Node.Api.Json;
 using Kv.Node.Api.Kv;
 using Kv.Node.Options;
 using Kv.Node.Platform;
+using Kv.Node.Storage;
 using Kv.Node.Storage.Backups;
 using Kv.Node.Storage.Values;
 
@@ -119,11 +121,19 @@ internal static class BackupCommand
 
         using var restored = await source.ReadAsync(Path.GetTempPath(), BackupSource.Warn);
         var state = restored.State;
+        var missing = RestoreKeys.Missing(state, restored.DataKeys);
+        if (missing.Length > 0 && !isJson)
+        {
+            var names = RestoreKeys.Names(missing);
+            BackupSource.Warn(DataKeyFile.Notice("the backup", names, DataKeyFile.CtlCommand));
+        }
+
+        var inventory = await Inventory.OfAsync(state, ValueReader.Local, CancellationToken.None);
         var report = new BackupReport(
             $"{state.ClusterId:x}", state.Revision, state.AppliedIndex, state.AppliedTerm,
             BackupNames.Text(restored.Second), state.SizeBytes)
         {
-            Inventory = await Inventory.OfAsync(state, ValueReader.Local, CancellationToken.None),
+            Inventory = inventory.Lacking(missing),
         };
         System.Console.Out.WriteLine(isJson
             ? JsonSerializer.Serialize(report, CheckJson.Default.BackupReport)

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Kv.Client.Core;
 using Kv.Core.Apply;
 using Kv.Node.Engine.Joining;
 using Kv.Node.Options;
@@ -111,7 +112,21 @@ internal sealed class BackupSource
             warn(note);
         }
 
-        return restored;
+        try
+        {
+            if (restored.State.Secrets.IsEnabled)
+            {
+                var keys = await BackupDataKeys.ReadAsync(archive, warn, CancellationToken.None);
+                restored.DataKeys.AddRange(keys);
+            }
+
+            return restored;
+        }
+        catch
+        {
+            restored.Dispose();
+            throw;
+        }
     }
 
     /// <summary>Writes the selected state in etcd's file format.</summary>
@@ -133,6 +148,10 @@ internal sealed class BackupSource
         }
 
         System.Console.Out.WriteLine($"wrote {File}: {restored.PointAs(state.Revision)}");
+        if (RestoreKeys.Missing(state, []) is [_, ..] needed)
+        {
+            Warn(DataKeyFile.Notice(File, RestoreKeys.Names(needed), DataKeyFile.CtlCommand));
+        }
     }
 
     /// <summary>Prints the restore points, and the keys that the backup needs.</summary>

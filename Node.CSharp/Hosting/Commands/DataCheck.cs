@@ -69,16 +69,24 @@ internal sealed class DataCheck(NodeOptions options, CheckReport report)
         {
             plan = await inspection.DecideAsync(search, values, HostServices.OfProcess.Threads, token);
             state = plan is StartPlan.Recover stored ? Replay(stored) : null;
-            report.Inventory =
-                state is null ? null : await Inventory.OfAsync(state, ValueReader.Local, token);
+            if (state is not null)
+            {
+                var inventory = await Inventory.OfAsync(state, ValueReader.Local, token);
+                var missing = RestoreKeys.Missing(state, DataKeyFiles.ReadOwn(options));
+                report.Inventory = inventory.Lacking(missing);
+            }
         }
 
         if (plan is StartPlan.Recover member)
         {
             var cluster = member.Log.Identity.ClusterId;
             var other = await JoinedIdentity.FindOtherClusterAsync(options, cluster, search, token);
-            return Describe(
+            var result = Describe(
                 member, state, [.. FindWarnings(member, state, values).Append(other).OfType<string>()]);
+
+            // A damaged file prevents a start but not a repair, so the report already has the revision.
+            _ = new DataKeyRing(disk, options);
+            return result;
         }
 
         if (report.FreeBytes == 0)
@@ -134,6 +142,12 @@ internal sealed class DataCheck(NodeOptions options, CheckReport report)
         if (state?.RemovedMembers.Contains(member.Log.Identity.MemberId) == true)
         {
             yield return "this member was removed from its cluster, so the node will exit";
+        }
+
+        if (report.Inventory?.MissingDataKeys is { } missing)
+        {
+            yield return $"{DataDirectory.DataKeys(options)} lacks the data key "
+                + $"{string.Join(", ", missing)}, so some secrets cannot be read until a member sends it";
         }
 
         yield return member.Conflict;

@@ -14,9 +14,9 @@ internal static class GatewayDownload
     /// <summary>Without pings, only a long silence shows a failure: a large store takes time to begin its snapshot.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
 
-    /// <summary>Returns false if no gateway responds.</summary>
+    /// <summary>Returns null if no gateway responds.</summary>
     /// <exception cref="KvException">The node refused, or the download was interrupted.</exception>
-    public static async Task<bool> TryAsync(ClientSettings settings, Uri endpoint, Stream file)
+    public static async Task<SavedSnapshot?> TryAsync(ClientSettings settings, Uri endpoint, Stream file)
     {
         var tls = ClientTls.Read(settings);
         using var client = new HttpClient(new SocketsHttpHandler { SslOptions = tls }) { BaseAddress = endpoint, Timeout = Patience };
@@ -25,6 +25,7 @@ internal static class GatewayDownload
             client.DefaultRequestHeaders.Add(CertificateProof.Header, CertificateProof.Of(own));
         }
 
+        var dataKeys = "";
         try
         {
             using var version = await client.GetAsync(new Uri("/version", UriKind.Relative)).WaitAsync(settings.SetupTimeout);
@@ -34,16 +35,21 @@ internal static class GatewayDownload
             using var lines = new StreamReader(await response.Content.ReadAsStreamAsync());
             while (await lines.ReadLineAsync().WaitAsync(Patience) is { } line)
             {
-                await file.WriteAsync(JsonNode.Parse(line)?["result"]?["blob"] is { } blob ? Convert.FromBase64String($"{blob}") : throw Refusal(line));
+                var result = JsonNode.Parse(line)?["result"];
+                await file.WriteAsync(Convert.FromBase64String($"{result?["blob"] ?? throw Refusal(line)}"));
+                dataKeys += (string?)result["data_keys"];
             }
         }
         catch (Exception problem) when (problem is HttpRequestException or JsonException or InvalidOperationException or OperationCanceledException or TimeoutException)
         {
-            return file.Length == 0 ? false : throw new KvUnavailableException($"the download was interrupted after {file.Length} bytes", problem);
+            return file.Length == 0
+                ? null
+                : throw new KvUnavailableException(
+                    $"the download was interrupted after {file.Length} bytes", problem);
         }
 
         SnapshotDownload.Verify(file);
-        return true;
+        return new("", dataKeys);
     }
 
     private static KvException Refusal(string reason) => new(reason, StatusCode.Unknown);

@@ -21,11 +21,12 @@ internal sealed class InitCommand
         have no data, so the command is safe to repeat. The password of the user root is read from
         --password-file, the terminal, or as one line from standard input.
         With --snapshot or --from, the cluster starts with the saved keys and users instead. The node whose
-        name comes first reads them, so paths refer to its machine. The command then fails if the
-        cluster already exists.
+        name comes first reads them, so paths other than --data-key-file refer to its machine. The
+        command then fails if the cluster already exists.
         """;
 
     private readonly BackupSource _backup = new();
+    private readonly DataKeyFlags _dataKeys = new();
     private NodeOptions _options = new() { Name = Name };
     private TlsOptions _tls = new();
     private TimeSpan _timeout = TimeSpan.FromMinutes(5);
@@ -88,6 +89,7 @@ internal sealed class InitCommand
         new("snapshot", "FILE", "Restore this snapshot.", text => _snapshot = FlagValue.NonEmpty(text)),
         new("from", "DIR|s3://BUCKET/PREFIX", "Restore this backup.", text => _backup.From = FlagValue.NonEmpty(text)),
         .. _backup.PointFlags,
+        .. _dataKeys.Flags,
         new("bump-revision", "N",
             "Increase the restored revision by N, and compact the history; 0: keep both.",
             text => _bump = FlagValue.Integer(text, 0, RestoreCommand.BumpMax))
@@ -118,12 +120,24 @@ internal sealed class InitCommand
         {
             throw new OptionsException(problem);
         }
+
+        if (_dataKeys.IsGiven && !Restores)
+        {
+            throw new OptionsException($"{DataKeyFlags.Names} require --snapshot or --from");
+        }
     }
 
     private async Task InitAsync(IReadOnlyList<Uri> hosts)
     {
         var password = _passwordFile.Length > 0 ? SecretInput.ReadLine(File.OpenRead(_passwordFile), _passwordFile) : null;
         var hash = password is null ? null : Hash(password);
+        var keys = _dataKeys.Read();
+        var source = _backup.ToSource(_snapshot, _bump) with
+        {
+            AllowsOpen = _allowsOpen,
+            DataKeys = [.. keys.Known],
+            WithoutSecrets = keys.AllowsLoss,
+        };
         var tls = TlsSource.OfPeers((_options with { PeerTls = _tls }).WithClusterKey(), NullLogger.Instance);
         using var peers = new PeerClient(new PeerOptions { MemberId = 0, ClusterId = 0, Tls = tls });
         using var limit = new CancellationTokenSource(_timeout > TimeSpan.Zero ? _timeout : Timeout.InfiniteTimeSpan);
@@ -132,7 +146,7 @@ internal sealed class InitCommand
         {
             isRequested = true;
             return Restores
-                ? new(Restore: _backup.ToSource(_snapshot, _bump) with { AllowsOpen = _allowsOpen })
+                ? new(Restore: source)
                 : new(PasswordHash: hash ?? Hash(password = SecretInput.ReadNewPassword(Names.RootUser)));
         });
         var member = await WaitAsync(init, limit.Token);

@@ -35,6 +35,7 @@ internal sealed class RestoreCommand
     private long? _bump;
     private DateTimeOffset? _bumpTime;
     private readonly BackupSource _backup = new();
+    private readonly DataKeyFlags _dataKeys = new();
     private readonly List<string> _warnings = [];
 
     private RestoreCommand()
@@ -70,6 +71,11 @@ internal sealed class RestoreCommand
             throw new OptionsException("--allow-partial, --at, --revision, --list, --to-file and --backup-key-file require --from");
         }
 
+        if (command._dataKeys.IsGiven && (command._backup.IsList || command._backup.File.Length > 0))
+        {
+            throw new OptionsException($"{DataKeyFlags.Names} cannot be used with --list or --to-file");
+        }
+
         await (command._backup.IsGiven ? command.RestoreBackupAsync() : Task.Run(() => command.Restore(path)));
         return 0;
     }
@@ -81,6 +87,7 @@ internal sealed class RestoreCommand
         var command = new RestoreCommand { _bump = source.HasDefaultBump ? null : source.Bump };
         var shown = UrlCredentials.Hide(source.File + source.Backup);
         IDisposable? held = null;
+        var keys = new RestoreKeys(source.DataKeys ?? [], source.WithoutSecrets);
         try
         {
             logger.Restoring(shown);
@@ -93,6 +100,7 @@ internal sealed class RestoreCommand
 
             var restored = await Task.Run(() => BackupSource.Of(source, options.Backup.KeyFile).ReadAsync(options.DataDir, command.Warn));
             held = restored;
+            keys = keys.With(restored.DataKeys);
             return Origin(command.Bumped(restored.State, cluster.ClusterId, cluster.Members), NameOf(shown, restored));
         }
         catch (Exception error) when (StartFailure.Explain(error) is { } reason)
@@ -110,9 +118,10 @@ internal sealed class RestoreCommand
                     + "keys; to restore them anyway, add --allow-open, and enable authentication afterwards");
             }
 
+            var keyed = keys.Unlock(state, options.DataDir, command.Warn);
             var report = new RestoreReport($"{name}: {command.Describe(state)}", [.. command._warnings]);
             logger.Restored(report.Summary);
-            return new(cluster.MemberId, state, held, report);
+            return new(cluster.MemberId, keyed.State, held, report) { DataKeys = keyed.Keys };
         }
     }
 
@@ -136,6 +145,7 @@ internal sealed class RestoreCommand
     private CommandSyntax Syntax() => new("snapshot restore", Summary,
     [
         .. _backup.Flags,
+        .. _dataKeys.Flags,
         new CommandFlag("name", "NAME", "Name of this member.",
             text => _options = _options with { Name = FlagValue.NonEmpty(text) })
         {
@@ -247,6 +257,7 @@ internal sealed class RestoreCommand
             return;
         }
 
+        var keys = _dataKeys.Read();
         var asked = ClusterIdentity.OfNewCluster(options);
         RestoredDirectory.RequireEmpty(options);
         RequireSharedBump();
@@ -256,7 +267,9 @@ internal sealed class RestoreCommand
         var clusterId = ClusterIdentity.ClusterIdOf([asked.ClusterId, restored.State.ClusterId, restored.State.AppliedIndex, .. content]);
         var cluster = asked with { ClusterId = clusterId };
         var state = Bumped(restored.State, clusterId, cluster.Members);
-        Write(new PhysicalDisk(), options, cluster, state, NameOf(UrlCredentials.Hide(_backup.From), restored));
+        var keyed = keys.With(restored.DataKeys).Unlock(state, options.DataDir, Warn);
+        var source = NameOf(UrlCredentials.Hide(_backup.From), restored);
+        Write(new PhysicalDisk(), options, cluster, keyed, source);
     }
 
     private void Restore(string path)
@@ -268,11 +281,13 @@ internal sealed class RestoreCommand
             return;
         }
 
+        var keys = _dataKeys.Read();
         var cluster = ClusterIdentity.OfNewCluster(options);
         var disk = new PhysicalDisk();
         RestoredDirectory.RequireEmpty(options);
         RequireSharedBump();
-        Write(disk, options, cluster, ReadFile(disk, path, cluster, new TemporaryValues(options.DataDir)), path);
+        var state = ReadFile(disk, path, cluster, new TemporaryValues(options.DataDir));
+        Write(disk, options, cluster, keys.Unlock(state, options.DataDir, Warn), path);
     }
 
     private StoreState ReadFile(IDisk disk, string path, ClusterIdentity cluster, TemporaryValues values)
@@ -298,14 +313,16 @@ internal sealed class RestoreCommand
         return state;
     }
 
-    private void Write(IDisk disk, NodeOptions options, ClusterIdentity cluster, StoreState state, string source)
+    private void Write(
+        IDisk disk, NodeOptions options, ClusterIdentity asked, KeyedState keyed, string source)
     {
+        var (cluster, state) = keyed.In(asked);
         foreach (var line in DirectoryPermissions.Restrict(options))
         {
             Warn(line);
         }
 
-        RestoredDirectory.Write(disk, options, cluster, state);
+        RestoredDirectory.Write(disk, options, cluster, state, dataKeys: keyed.Keys);
         System.Console.Out.WriteLine($"restored {source} into {options.DataDir}: {Describe(state)}; member {cluster.MemberId:x} of cluster {cluster.ClusterId:x}");
     }
 

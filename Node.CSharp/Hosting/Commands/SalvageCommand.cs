@@ -25,6 +25,7 @@ internal sealed class SalvageCommand
         """;
 
     private readonly PhysicalDisk _disk = new();
+    private readonly DataKeyFlags _dataKeys = new();
     private NodeOptions _options = new();
     private bool _isForced;
     private long? _bump;
@@ -57,6 +58,7 @@ internal sealed class SalvageCommand
         MemberDirectory.WalDirFlag(path => _options = _options with { WalDir = path }),
         new CommandFlag("force-new-cluster", "", "The other members are permanently lost: continue with only this one.",
             text => _isForced = FlagValue.Boolean(text)),
+        .. _dataKeys.Flags,
         new CommandFlag("bump-revision", "N", "Increase the revision by N, and also accept undamaged data.",
             text => _bump = FlagValue.Integer(text, 1, RestoreCommand.BumpMax)),
     ])
@@ -76,7 +78,7 @@ internal sealed class SalvageCommand
         var remains = MemberRemains.Read(_disk, _options)
             ?? throw new DataDirectoryException(
                 $"nothing can be recovered: {_options.DataDir} has no readable snapshot; restore a backup with \"kvnode snapshot restore\"");
-        if (remains.CanStart && _bump is null)
+        if (remains.CanStart && _bump is null && HasDataKeys(remains.State))
         {
             throw new DataDirectoryException($"{_options.DataDir} is not damaged: start the node");
         }
@@ -97,15 +99,22 @@ internal sealed class SalvageCommand
         }
 
         var clusterId = BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong)));
-        var state = remains.State.InNewCluster(clusterId, [own], skipped);
+        var keyed = _dataKeys.Read().With(DataKeyFiles.ReadOwn(_options)).Unlock(
+            remains.State.InNewCluster(clusterId, [own], skipped), _options.DataDir, BackupSource.Warn);
+        var state = keyed.State;
+        DataKeyFiles.Store(_disk, _options, state, keyed.Keys);
         SalvagedDirectory.Write(_disk, _options, new ClusterIdentity(clusterId, own.Id, [own]), state);
         System.Console.Out.WriteLine(string.Create(
             CultureInfo.InvariantCulture,
             $"Saved: revision {remains.Values.Revision} with {state.KeyCount} keys and {state.LeaseCount} leases."));
         ReportLosses(remains.Values);
-        System.Console.Out.WriteLine(remains.IsWhole ? "Nothing is missing." : DescribeLoss(remains, state));
+        var whole = keyed.Lost.Length == 0 ? "Nothing is missing." : "Only values of secrets are missing.";
+        System.Console.Out.WriteLine(remains.IsWhole ? whole : DescribeLoss(remains, state));
         Finish();
     }
+
+    private bool HasDataKeys(StoreState state) =>
+        !DataKeyFiles.IsDamaged(_disk, _options) && new DataKeyRing(_disk, _options).MissingFor(state) is [];
 
     private static void ReportLosses(SalvagedValues values)
     {
@@ -138,7 +147,9 @@ internal sealed class SalvageCommand
     {
         var kept = SalvagedDirectory.Replace(_disk, _options);
         string[] directories = [DataDirectory.Snapshots(_options), DataDirectory.Log(_options)];
-        MemberDirectory.GiveToOwner([.. kept, .. directories.SelectMany(Directory.GetFiles)]);
+        string[] files = [DataDirectory.DataKeys(_options), DataDirectory.Format(_options)];
+        MemberDirectory.GiveToOwner(
+            [.. kept, .. directories.SelectMany(Directory.GetFiles), .. files.Where(File.Exists)]);
         System.Console.Out.WriteLine(
             $"The damaged files are in {string.Join(" and ", kept)}. Delete them when you are sure that you do not need them.\n"
             + "Start the node with its usual settings.");

@@ -62,10 +62,11 @@ internal sealed class SaveCommand
             return 0;
         }
 
+        SavedSnapshot saved;
         try
         {
             using var connection = new Connection(command.ReadSettings());
-            await PrivateFiles.WriteWholeAsync(path, file => DownloadAsync(connection, file));
+            saved = await PrivateFiles.WriteWholeAsync(path, file => DownloadAsync(connection, file));
         }
         catch (FormatException problem)
         {
@@ -79,6 +80,11 @@ internal sealed class SaveCommand
         }
 
         System.Console.Out.WriteLine($"Snapshot saved at {path}");
+        if (saved.DataKeys.Length > 0)
+        {
+            BackupSource.Warn(DataKeyFile.Notice(path, saved.DataKeys, DataKeyFile.CtlCommand));
+        }
+
         return 0;
     }
 
@@ -110,7 +116,7 @@ internal sealed class SaveCommand
             ? Durations.Clamp(time)
             : throw new FormatException("expected a duration such as 30s");
 
-    private static async Task<string> DownloadAsync(Connection connection, FileStream file)
+    private static async Task<SavedSnapshot> DownloadAsync(Connection connection, FileStream file)
     {
         try
         {
@@ -118,9 +124,10 @@ internal sealed class SaveCommand
         }
         catch (KvException problem) when (file.Length == 0 && !problem.Message.StartsWith("etcdserver: ", StringComparison.Ordinal))
         {
-            if (await GatewayDownload.TryAsync(connection.Settings, connection.Endpoints[0].Url, file))
+            var url = connection.Endpoints[0].Url;
+            if (await GatewayDownload.TryAsync(connection.Settings, url, file) is { } saved)
             {
-                return "";
+                return saved;
             }
 
             throw;

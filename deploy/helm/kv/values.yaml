@@ -54,6 +54,10 @@ restore:
   at: ""
   # Also restores a backup in which authentication is disabled.
   allowOpen: false
+  # For secrets in a backup without a key: a Secret whose entry data-keys is the file from "kvctl data-key save".
+  dataKeySecret: ""
+  # If a data key is missing, continues without the values of its secrets.
+  withoutSecrets: false
 
 # Turn this off to try the chart on a single machine.
 oneMemberPerMachine: true

@@ -155,6 +155,7 @@ export async function show(element, parameters, signal) {
   async function download() {
     const size = Number((await call('/v3/maintenance/status', {}, signal)).dbSize ?? 0);
     const progress = make('progress', { 'aria-label': 'Download progress', hidden: true });
+    let secrets = '';
     return proposeChange('Download a snapshot', {
       fields: progress,
       what: () => `This saves all keys and their history as a file in etcd’s format. The database size is ${showBytes(size)}.`,
@@ -165,7 +166,11 @@ export async function show(element, parameters, signal) {
         let isChecksumNext = false;
         const done = new AbortController();
         progress.hidden = false;
-        await stream('/v3/maintenance/snapshot', [{}], ({ blob = '', remaining_bytes: left = '0' }) => {
+        await stream('/v3/maintenance/snapshot', [{}], ({ blob = '', remaining_bytes: left = '0', data_keys: keys }) => {
+          if (keys) {
+            secrets = ' A restore of its secrets on other machines also needs the file from “kvctl data-key save”.';
+          }
+
           const part = toArray(atob(blob));
           length += part.length;
           if (parts.push(part) === partsPerBlob) {
@@ -185,7 +190,7 @@ export async function show(element, parameters, signal) {
         save(new Blob([...blobs, ...parts]), 'snapshot.db');
         return length;
       },
-      done: length => `Snapshot saved (${showBytes(length)}).`,
+      done: length => `Snapshot saved (${showBytes(length)}).${secrets}`,
       button: 'Download',
       isDownload: true,
     }, signal);

@@ -34,6 +34,13 @@ spec:
             {{- if .Values.restore.allowOpen }}
             - --allow-open
             {{- end }}
+            {{- if .Values.restore.dataKeySecret }}
+            # The job reads this file itself, and sends the keys to that member.
+            - --data-key-file=/etc/kv-restore/data-keys
+            {{- end }}
+            {{- if .Values.restore.withoutSecrets }}
+            - --without-secrets
+            {{- end }}
             {{- end }}
             - {{ include "kv.hosts" . | quote }}
           resources:
@@ -42,6 +49,9 @@ spec:
           volumeMounts:
             - {name: secret, mountPath: /etc/kv, readOnly: true}
             - {name: tmp, mountPath: /tmp}
+            {{- if and .Values.restore.from .Values.restore.dataKeySecret }}
+            - {name: data-keys, mountPath: /etc/kv-restore, readOnly: true}
+            {{- end }}
       volumes:
         - name: secret
           secret:
@@ -53,4 +63,11 @@ spec:
               - {key: root-password, path: root-password}
               {{- end }}
         - {name: tmp, emptyDir: {}}
+        {{- if and .Values.restore.from .Values.restore.dataKeySecret }}
+        - name: data-keys
+          secret:
+            secretName: {{ quote .Values.restore.dataKeySecret }}
+            defaultMode: 0440
+            items: [{key: data-keys, path: data-keys}]
+        {{- end }}
 {{- end }}

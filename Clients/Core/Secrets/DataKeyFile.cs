@@ -1,0 +1,47 @@
+using System.Text;
+
+namespace Kv.Client.Core;
+
+/// <summary>The rules and messages about the saved file with data keys, for all commands.</summary>
+internal static class DataKeyFile
+{
+    public const string CtlCommand = "\"kvctl data-key save FILE\"";
+
+    public const string NoKey =
+        "The cluster has no data key yet, so nothing was saved. It creates one with its first secret.";
+
+    /// <summary>More than the file of a cluster with the maximum number of keys.</summary>
+    private const int BytesMax = 1 << 20;
+
+    /// <summary>Says which further file the restore of a snapshot or a backup needs.</summary>
+    /// <param name="command">The command that saves the file.</param>
+    public static string Notice(string source, string dataKeys, string command) =>
+        $"{source} has encrypted secrets, but not their data key {dataKeys}. A restore on other machines "
+        + $"also needs the file that {command} saves. Keep that file in another place.";
+
+    /// <param name="command">The command that saves the file.</param>
+    public static string Outdated(string command) =>
+        $"A saved file with the data keys is now outdated. Save it again with {command}.";
+
+    public static bool HasKeys(byte[] content) => KeysIn(Encoding.UTF8.GetString(content)).Any();
+
+    /// <summary>Returns true if new content has everything that a file has. Any other file may be the last
+    /// copy of another cluster's keys.</summary>
+    /// <exception cref="IOException">The file cannot be read.</exception>
+    public static bool MayReplace(string path, byte[] content)
+    {
+        // A pipe or a device has no length, and is not read.
+        var file = new FileInfo(path);
+        if (!file.Exists || file.Length == 0)
+        {
+            return true;
+        }
+
+        return file.Length <= BytesMax
+            && !KeysIn(File.ReadAllText(path)).Except(KeysIn(Encoding.UTF8.GetString(content))).Any();
+    }
+
+    /// <summary>Returns the lines that are neither empty nor comments.</summary>
+    public static IEnumerable<string> KeysIn(string text) =>
+        text.Split('\n').Select(line => line.Trim()).Where(line => line.Length > 0 && line[0] != '#');
+}
