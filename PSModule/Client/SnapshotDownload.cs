@@ -16,6 +16,9 @@ internal sealed class SnapshotDownload(JsonStream stream) : IDisposable
     /// <summary>The total size in bytes, known after the first part.</summary>
     public long Total { get; private set; }
 
+    /// <summary>The ids of the data keys that the secrets need; empty without secrets.</summary>
+    public string DataKeys { get; private set; } = string.Empty;
+
     /// <summary>Requests the snapshot. An interrupted download cannot continue at another member, since the
     /// bytes of their snapshots differ.</summary>
     /// <param name="endpoint">The member; null for any that responds.</param>
@@ -42,6 +45,7 @@ internal sealed class SnapshotDownload(JsonStream stream) : IDisposable
         }
 
         Total = Total == 0 ? piece.RemainingBytes + piece.Blob.Length : Total;
+        DataKeys += piece.DataKeys;
         file.Write(piece.Blob, 0, piece.Blob.Length);
         return piece.Blob.Length;
     }

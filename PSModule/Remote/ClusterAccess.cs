@@ -156,7 +156,8 @@ internal sealed class ClusterAccess : IDisposable
     }
 
     /// <summary>Downloads a snapshot, verifies its checksum, and returns its size.</summary>
-    public async Task<long> SaveSnapshotAsync(MachineFacts machine, string path, TimeSpan timeout)
+    /// <returns>The ids of the data keys that the snapshot needs.</returns>
+    public async Task<string> SaveSnapshotAsync(MachineFacts machine, string path, TimeSpan timeout)
     {
         var call = new KvCall(timeout, _stop);
         using var download = await SnapshotDownload.OpenAsync(_client, KvEndpoint.Parse(machine.Endpoint), call).ConfigureAwait(false);
@@ -165,7 +166,7 @@ internal sealed class ClusterAccess : IDisposable
         {
         }
 
-        return file.Length;
+        return download.DataKeys;
     }
 
     /// <summary>Returns another client, which the caller disposes.</summary>

@@ -69,9 +69,12 @@ internal sealed partial class Machine
     }
 
     /// <summary>Starts kvnode init. <see cref="RefreshAsync"/> reports its failure.</summary>
-    public Task BeginInitAsync(string[] hosts, TimeSpan timeout, string input, string[] flags) =>
+    public Task BeginInitAsync(
+        string[] hosts, TimeSpan timeout, string input, string[] flags, RecoveryKeys keys) =>
         session.RunAsync("Init", new
         {
+            DataKeys = DataKeyLines.ToFile(keys.Lines),
+            WithoutSecrets = keys.Lost.Length > 0,
             Hosts = JoinHost.List(hosts),
             Timeout = $"{2 * (long)timeout.TotalSeconds}s",
             Line = Encoding.UTF8.GetBytes(input),
@@ -104,8 +107,16 @@ internal sealed partial class Machine
 
     /// <summary>Turns the stopped member into a new cluster, and returns the folder of its old
     /// data.</summary>
-    public Task<string> SalvageAsync(string name, long bump) =>
-        GetAsync<string>("Salvage", "Folder", new { name, bump, Facts.DataDirectory, Facts.LogDirectory });
+    public Task<string> SalvageAsync(string name, long bump, RecoveryKeys keys) =>
+        GetAsync<string>("Salvage", "Folder", new
+        {
+            name,
+            bump,
+            Facts.DataDirectory,
+            Facts.LogDirectory,
+            DataKeys = DataKeyLines.ToFile(keys.Lines),
+            WithoutSecrets = keys.Lost.Length > 0,
+        });
 
     public Task RemoveDataAsync() =>
         session.RunAsync("RemoveData", new { Facts.DataDirectory, Facts.LogDirectory });

@@ -137,6 +137,10 @@ internal sealed partial class Machine(IMachineSession session, MachineFacts fact
         return data with { ClusterId = Facts.Data.ClusterId };
     }
 
+    /// <summary>Returns the data keys of the member, and of the data that was set aside.</summary>
+    public async Task<string[]> ReadDataKeysAsync() => DataKeyLines.In(
+        await GetAsync<byte[]>("ReadDataKeys", "File", new { Facts.DataDirectory }).ConfigureAwait(false));
+
     /// <summary>Reads the uploaded snapshot.</summary>
     public async Task<DataFacts> ReadSnapshotAsync()
     {

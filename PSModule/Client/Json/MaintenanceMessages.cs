@@ -76,6 +76,10 @@ internal sealed class SnapshotResponse
     public long RemainingBytes { get; set; }
 
     public byte[] Blob { get; set; } = [];
+
+    /// <summary>In the first part, the ids of the data keys that the secrets need.</summary>
+    [JsonProperty("data_keys")]
+    public string? DataKeys { get; set; }
 }
 
 /// <summary>The progress of the cluster's backup.</summary>

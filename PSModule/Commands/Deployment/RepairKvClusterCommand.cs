@@ -7,7 +7,7 @@ namespace Kv.PowerShell.Commands;
 /// <summary>Recovers a cluster that has lost its majority, from the newest survivor or backup.</summary>
 [Cmdlet(VerbsDiagnostic.Repair, "KvCluster", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High)]
 [OutputType(typeof(KvCluster))]
-public sealed class RepairKvClusterCommand : SetupCommandBase
+public sealed class RepairKvClusterCommand : RecoveryCommandBase
 {
     /// <summary>Continues even if a majority of the members has data, for example because some of it is damaged.</summary>
     [Parameter]
@@ -23,7 +23,7 @@ public sealed class RepairKvClusterCommand : SetupCommandBase
     private protected override object? Run(Fleet fleet, Inspection inspection)
     {
         Require.FullPaths(BackupTarget.FolderOf(BackupTo));
-        var request = new RecoveryRequest(ReadSetup()) { Force = Force, BackupTo = BackupTo };
+        var request = ReadRequest() with { Force = Force, BackupTo = BackupTo };
         var facts = inspection.ForSetup(request.Setup, settles: true);
         if (facts.Ready.Length > 0)
         {

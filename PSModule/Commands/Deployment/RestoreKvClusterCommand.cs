@@ -11,7 +11,7 @@ namespace Kv.PowerShell.Commands;
 /// <summary>Replaces the data of an installed cluster with that of a backup or a snapshot.</summary>
 [Cmdlet(VerbsData.Restore, "KvCluster", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High, DefaultParameterSetName = ByTime)]
 [OutputType(typeof(KvCluster))]
-public sealed class RestoreKvClusterCommand : SetupCommandBase
+public sealed class RestoreKvClusterCommand : RecoveryCommandBase
 {
     private const string ByTime = "Time";
 
@@ -71,7 +71,7 @@ public sealed class RestoreKvClusterCommand : SetupCommandBase
     {
         Require.FullPaths(BackupTarget.FolderOf(From), BackupTarget.FolderOf(BackupTo));
         using var snapshot = SnapshotPath is null ? null : File.OpenRead(FullPath(SnapshotPath));
-        var request = new RecoveryRequest(ReadSetup())
+        var request = ReadRequest() with
         {
             Snapshot = snapshot?.Name,
             From = From,

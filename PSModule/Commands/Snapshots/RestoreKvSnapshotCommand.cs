@@ -130,6 +130,17 @@ public sealed class RestoreKvSnapshotCommand : NodeProgramCommandBase
     [UnsetTransformation(false)]
     public SwitchParameter Force { get; set; }
 
+    /// <summary>The file from Save-KvDataKey. Secrets need it unless the source is an
+    /// encrypted backup, or the old data directory has the keys.</summary>
+    [Parameter]
+    [ValidateNotNullOrEmpty]
+    public string? DataKeyFile { get; set; }
+
+    /// <summary>If a data key is missing, continues without the values of its secrets.</summary>
+    [Parameter]
+    [UnsetTransformation(false)]
+    public SwitchParameter WithoutSecrets { get; set; }
+
     /// <summary>Returns the nodes.</summary>
     [Parameter(ParameterSetName = ByNode)]
     [Parameter(ParameterSetName = BackupByNode)]
@@ -276,6 +287,19 @@ public sealed class RestoreKvSnapshotCommand : NodeProgramCommandBase
         ("initial-cluster-token", Token),
         ("initial-advertise-peer-urls", PeerUrl)).ToArguments();
 
+    private IEnumerable<string> DataKeyFlags()
+    {
+        if (DataKeyFile is not null)
+        {
+            yield return "--data-key-file=" + FullPath(DataKeyFile);
+        }
+
+        if (WithoutSecrets)
+        {
+            yield return "--without-secrets";
+        }
+    }
+
     /// <summary>Returns the report of kvnode.</summary>
     private string Restore(string directory, IEnumerable<string> identity)
     {
@@ -283,6 +307,7 @@ public sealed class RestoreKvSnapshotCommand : NodeProgramCommandBase
         string[] selection = From is null
             ? [source]
             : ["--from=" + source, .. new BackupPoint(At, Revision, BackupKeyFile is null ? null : FullPath(BackupKeyFile), AllowPartial).Flags()];
+        selection = [.. selection, .. DataKeyFlags()];
         string? aside = null;
         if (Force && HasData(directory))
         {

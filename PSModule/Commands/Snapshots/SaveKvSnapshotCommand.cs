@@ -35,12 +35,18 @@ public sealed class SaveKvSnapshotCommand : KvReadCommandBase
 
         Try(path, () =>
         {
-            WriteFile(path, Force, part => Receive(path, part));
+            var dataKeys = WriteFile(path, Force, part => Receive(path, part));
+            if (dataKeys.Length > 0)
+            {
+                WriteWarning(DataKeyFile.Notice(path, dataKeys, "Save-KvDataKey"));
+            }
+
             WriteObject(FileItem(path));
         });
     }
 
-    private void Receive(string path, string part)
+    /// <summary>Returns the ids of the data keys that the snapshot needs.</summary>
+    private string Receive(string path, string part)
     {
         using var download = Send((client, call) => SnapshotDownload.OpenAsync(client, null, call));
         using var file = new FileStream(part, FileMode.Create, FileAccess.ReadWrite, FileShare.None);
@@ -52,6 +58,7 @@ public sealed class SaveKvSnapshotCommand : KvReadCommandBase
         }
 
         WriteVerbose(FormattableString.Invariant($"{path}: {file.Length} bytes, checksum verified."));
+        return download.DataKeys;
 
         int CopyNext() => Send((_, call) => download.CopyNextAsync(file, call));
     }

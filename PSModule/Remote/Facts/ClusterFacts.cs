@@ -19,6 +19,10 @@ internal sealed record ClusterFacts(string Name, MachineFacts[] Machines)
     /// <summary>The backup or snapshot of a recovery; null if no machine can read it yet.</summary>
     public SourceFacts? Source { get; init; }
 
+    /// <summary>The lines of the machines' files with data keys. They are read only if a source of a recovery
+    /// lacks a key.</summary>
+    public string[] DataKeys { get; init; } = [];
+
     /// <summary>The time of the inspection in UTC.</summary>
     public DateTime Time { get; init; }
 

@@ -93,13 +93,25 @@ internal sealed class Inspection(Fleet fleet)
         var readers = facts.Current.Where(m => m.IsInstalled).OrderBy(m => m.CanBackUp != Answer.Yes);
         if (readers.FirstOrDefault() is not { } reader || (request.Snapshot ?? backup.Destination) is null)
         {
-            return facts;
+            return WithDataKeys(facts);
         }
 
         var source = request.Snapshot is { } path
             ? new(reader.Index, ReadSnapshot(reader, path))
             : ReadBackup(reader, backup, request, facts);
-        return facts with { Source = source };
+        return WithDataKeys(facts with { Source = source });
+    }
+
+    private ClusterFacts WithDataKeys(ClusterFacts facts)
+    {
+        var sources = facts.Machines.Select(m => m.Data).Append(facts.Source?.Data);
+        if (sources.All(data => data?.Inventory?.MissingDataKeys is null))
+        {
+            return facts;
+        }
+
+        var found = fleet.OnAll(fleet.Machines, machine => machine.ReadDataKeysAsync());
+        return facts with { DataKeys = [.. found.SelectMany(lines => lines).Distinct()] };
     }
 
     /// <summary>Gives reinstalled machines the addresses of their members. Returns whether any has

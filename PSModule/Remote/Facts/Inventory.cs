@@ -28,6 +28,9 @@ internal sealed record Inventory
 
     public string[] PeerUrls { get; init; } = [];
 
+    /// <summary>The data keys that a restore needs besides this source; null if there are none.</summary>
+    public string[]? MissingDataKeys { get; init; }
+
     /// <summary>Returns the members' hosts, spelled like <see cref="MachineFacts.Address"/>.</summary>
     public string[] Hosts() =>
     [

@@ -180,6 +180,7 @@ internal static class RecoveryPlan
         Plan plan, ClusterFacts facts, RecoveryRequest request, Source source, List<Source> candidates)
     {
         RequireSpace(facts, source, isSnapshot: request.Snapshot is not null);
+        var keys = RecoveryKeys.For(facts, request, source.Name, source.Data);
         var highest = facts.Machines.Select(m => m.Data).Concat(candidates.Select(s => s.Data))
             .Max(data => data.Revision ?? 0);
         var bump = request.Bump == 0
@@ -189,6 +190,7 @@ internal static class RecoveryPlan
         MachineFacts[] others = [.. facts.Machines.Where(m => m != founder)];
         List<Step> steps = [.. plan.Steps];
         List<string> warnings = [.. plan.Warnings, .. source.Data.Warnings.Select(w => $"{founder}: {w}")];
+        warnings.AddRange(keys.Warnings());
         var isCompared = candidates.Count > 1 && candidates.All(s => s.Data.Revision is not null);
         List<string> notes = [.. candidates.Select(s => s.Describe(highest, isCompared && s == source))];
         if (request.Bump != BumpDefault)
@@ -225,14 +227,14 @@ internal static class RecoveryPlan
         steps.Add(new Step.Edit(others, NewSettings));
         if (source.IsSurvivor)
         {
-            steps.Add(new Step.Salvage(founder, folder, bump));
+            steps.Add(new Step.Salvage(founder, folder, bump) { Keys = keys });
             steps.Add(new Step.Start(facts.Machines));
         }
         else
         {
             string[] flags = request.Snapshot is null ? ["--from=" + old.Destination, .. request.Point] : [];
             steps.Add(new Step.Start(facts.Machines));
-            steps.Add(new Step.Restore(founder, source.Name, flags, bump));
+            steps.Add(new Step.Restore(founder, source.Name, flags, bump) { Keys = keys });
         }
 
         steps.Add(new Step.AwaitReady(facts.Machines));

@@ -35,6 +35,11 @@ internal sealed record RecoveryRequest(SetupRequest Setup)
 
     public byte[]? Credentials { get; init; }
 
+    /// <summary>The lines of the user's file with data keys.</summary>
+    public string[] DataKeys { get; init; } = [];
+
+    public bool WithoutSecrets { get; init; }
+
     public long Bump { get; init; } = RecoveryPlan.BumpDefault;
 
     public bool Force { get; init; }

@@ -29,10 +29,16 @@ internal abstract record Step
     internal sealed record Create(MachineFacts[] Machines, string Password) : Step;
 
     /// <summary>Creates a cluster from the source that the founder has read.</summary>
-    internal sealed record Restore(MachineFacts Founder, string Source, string[] Flags, long Bump) : Step;
+    internal sealed record Restore(MachineFacts Founder, string Source, string[] Flags, long Bump) : Step
+    {
+        public RecoveryKeys Keys { get; init; } = RecoveryKeys.None;
+    }
 
     /// <summary>Turns a stopped member into a cluster with a new id, and keeps its old files.</summary>
-    internal sealed record Salvage(MachineFacts Survivor, string Folder, long Bump) : Step;
+    internal sealed record Salvage(MachineFacts Survivor, string Folder, long Bump) : Step
+    {
+        public RecoveryKeys Keys { get; init; } = RecoveryKeys.None;
+    }
 
     /// <summary>Downloads a snapshot to this computer.</summary>
     internal sealed record SaveSnapshot(MachineFacts Machine, string Path) : Step;

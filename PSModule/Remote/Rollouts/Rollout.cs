@@ -75,22 +75,22 @@ internal sealed class Rollout(Fleet fleet)
             case Step.SetAside(var machines, var folder):
                 MoveData(machines, machine => machine.SetAsideAsync(folder));
                 break;
-            case Step.Salvage(var survivor, var folder, var bump):
+            case Step.Salvage(var survivor, var folder, var bump) salvage:
                 _console.Begin($"Recovering on {survivor}");
-                MoveData([survivor], machine => machine.SalvageAsync(folder, bump));
+                MoveData([survivor], machine => machine.SalvageAsync(folder, bump, salvage.Keys));
                 break;
             case Step.Create(var machines, var password):
                 _console.Begin("Creating the cluster");
                 string[] hosts = [.. machines.Select(m => m.Address)];
-                fleet.On([machines[0]], m => m.BeginInitAsync(hosts, fleet.Timeout, password + "\n", []));
+                fleet.On(
+                    [machines[0]],
+                    m => m.BeginInitAsync(hosts, fleet.Timeout, password + "\n", [], RecoveryKeys.None));
                 break;
             case Step.Restore restore:
                 Restore(restore);
                 break;
             case Step.SaveSnapshot(var machine, var path):
-                _console.Begin($"Saving a snapshot of {machine} to {path}");
-                _console.CreateFile(_snapshot = path, part =>
-                    _console.Await(fleet.AccessTo(machine).SaveSnapshotAsync(machine, part, fleet.Timeout)));
+                SaveSnapshot(machine, path);
                 break;
             case Step.KeepSnapshot(var machine, var name):
                 KeepSnapshot(machine, name);
@@ -155,6 +155,19 @@ internal sealed class Rollout(Fleet fleet)
         }
     }
 
+    private void SaveSnapshot(MachineFacts machine, string path)
+    {
+        _console.Begin($"Saving a snapshot of {machine} to {path}");
+        var (access, dataKeys) = (fleet.AccessTo(machine), string.Empty);
+        _console.CreateFile(
+            _snapshot = path,
+            part => dataKeys = _console.Await(access.SaveSnapshotAsync(machine, part, fleet.Timeout)));
+        if (dataKeys.Length > 0)
+        {
+            _console.Warn(DataKeyFile.Notice(path, dataKeys, "Save-KvDataKey"));
+        }
+    }
+
     private void KeepSnapshot(MachineFacts machine, string name)
     {
         _console.Begin($"Saving a snapshot on {machine}");
@@ -176,7 +189,8 @@ internal sealed class Rollout(Fleet fleet)
         }
 
         fleet.On(
-            [founder], m => m.BeginInitAsync([founder.Address], fleet.Timeout, string.Empty, [.. flags]));
+            [founder],
+            m => m.BeginInitAsync([founder.Address], fleet.Timeout, string.Empty, [.. flags], step.Keys));
         fleet.WaitUntilReady([founder]);
         var (restored, warnings) = _console.Await(fleet[founder].EndInitAsync());
         foreach (var warning in warnings)

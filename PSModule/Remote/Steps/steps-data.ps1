@@ -1,8 +1,17 @@
 # Creates, backs up and restores the cluster's data, and removes its settings.
 
+# Returns the flags with which kvnode gets the data keys of a recovery.
+function Get-DataKeyFlags {
+    if ($With.DataKeys) {
+        Write-Stage @{ 'data-keys' = $With.DataKeys }
+        "--data-key-file=$stage/data-keys"
+    }
+    if ($With.WithoutSecrets) { '--without-secrets' }
+}
+
 # Returns at once, so that the cmdlet can watch the services. The step Status reports a failure.
 function Step-Init {
-    $flags = @($With.Flags)
+    $flags = @($With.Flags) + @(Get-DataKeyFlags)
     if ([IO.File]::Exists("$stage/snapshot.db")) {
         # A copy gets the permissions of its folder on Windows.
         $KvSetup.Snapshot = "$($With.DataDirectory)/restore.db"

@@ -100,8 +100,8 @@ function Step-Salvage {
     $member, $folder = [IO.Path]::GetFullPath("$($With.DataDirectory)/member"), "$($With.DataDirectory)/$($With.Name)"
     $parents = @([IO.Directory]::GetDirectories($member)) + [IO.Path]::GetFullPath($With.LogDirectory) | Select-Object -Unique
     $before = (Get-ChildItem -LiteralPath $parents -Directory).FullName
-    $null = Receive-Program (
-        Start-Tool salvage $With.DataDirectory "--wal-dir=$($With.LogDirectory)" --force-new-cluster "--bump-revision=$($With.Bump)")
+    $flags = @("--wal-dir=$($With.LogDirectory)", '--force-new-cluster', "--bump-revision=$($With.Bump)") + @(Get-DataKeyFlags)
+    $null = Receive-Program (Start-Tool salvage $With.DataDirectory @flags)
     $null = [IO.Directory]::CreateDirectory("$folder/member")
     foreach ($kept in Get-ChildItem -LiteralPath $parents -Directory | Where-Object FullName -NotIn $before) {
         $parent = $kept.Parent
@@ -110,6 +110,14 @@ function Step-Salvage {
     # These describe the backup of the old cluster.
     Get-ChildItem -LiteralPath $member -File -Filter backup* | Move-Item -Destination "$folder/member"
     @{ Folder = $folder }
+}
+
+# An interrupted or earlier restore has set the keys aside. An unreadable file must not hide the keys of other machines.
+function Step-ReadDataKeys {
+    $lines = foreach ($folder in @($With.DataDirectory) + @(Get-Entries $With.DataDirectory '^old-\d{8}-\d{6}$')) {
+        try { Read-Lines "$folder/member/data-keys" } catch [IO.IOException] { continue }
+    }
+    @{ File = [Text.Encoding]::UTF8.GetBytes((@($lines | Select-Object -Unique) -join "`n") + "`n") }
 }
 
 function Step-RemoveData {

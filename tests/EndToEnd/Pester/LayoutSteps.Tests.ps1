@@ -11,7 +11,7 @@ BeforeAll {
     function Invoke-LayoutStep([string] $Step, [hashtable] $With = @{}) {
         $places = "`$programs, `$stage, `$state, `$settings, `$backupUnit = " +
             "'$programFolder', '$machine/stage', '$machine/state', '$machine/etc', '$machine/unit'"
-        $script = $steps, $places, 'function Get-ServiceState { }', '& "Step-$Step"' -join "`n"
+        $script = $steps, $places, '$KvSetup = @{}', 'function Get-ServiceState { }', '& "Step-$Step"' -join "`n"
         & ([scriptblock]::Create($script)) $Step ($With + $folders)
     }
 
@@ -20,6 +20,7 @@ BeforeAll {
         $connection = $node | Start-KvNode -PassThru | Connect-KvCluster -NoDefault
         Set-KvKey small top-secret -Connection $connection
         Set-KvKey large ('top-secret' * 500) -Connection $connection
+        Update-KvDataKey -Connection $connection -WarningAction Ignore
         '{0:x}' -f $connection.ClusterId
         $connection | Disconnect-KvCluster
     }
@@ -64,7 +65,10 @@ Describe 'A member with its log in <Place>' -Tag Linux, Extended -ForEach @(
 
     It 'keeps its values through a salvage, which puts all old files into the folders old-TIME' {
         Stop-Node
-        $null = Invoke-LayoutStep Salvage @{ Name = 'old-20270101-000001'; Bump = 1000 }
+        $keys = (Invoke-LayoutStep ReadDataKeys).File
+        Remove-Item "$($node.DataDirectory)/member/data-keys"
+        $null = Invoke-LayoutStep Salvage @{ Name = 'old-20270101-000001'; Bump = 1000; DataKeys = $keys }
+        "$($node.DataDirectory)/member/data-keys" | Should -Exist
         (Invoke-LayoutStep ListOldData).Paths | Split-Path -Leaf | Select-Object -Unique | Should -Be old-20270101-000001
         $connection = $node | Start-KvNode -PassThru | Connect-KvCluster -NoDefault
         '{0:x}' -f $connection.ClusterId | Should -Not -Be $clusterId
@@ -83,6 +87,11 @@ Describe 'A member with its log in <Place>' -Tag Linux, Extended -ForEach @(
         $connection = $node | Start-KvNode -PassThru | Connect-KvCluster -NoDefault
         Test-KvKey small -Connection $connection | Should -BeFalse
         $connection | Disconnect-KvCluster
+    }
+
+    It 'finds the data keys that were set aside' {
+        "$($node.DataDirectory)/member/data-keys" | Should -Not -Exist
+        [Text.Encoding]::UTF8.GetString((Invoke-LayoutStep ReadDataKeys).File) | Should -Match '(?m)^[0-9a-f]{16} \S{44}$'
     }
 
     It 'has its old values only in the folders that are listed as old data' {

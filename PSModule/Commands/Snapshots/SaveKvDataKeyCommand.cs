@@ -1,0 +1,50 @@
+using System.IO;
+using System.Management.Automation;
+using Kv.PowerShell.Errors;
+
+namespace Kv.PowerShell.Commands;
+
+/// <summary>Saves the data keys, which the restore of a snapshot with secrets needs.</summary>
+[Cmdlet(VerbsData.Save, "KvDataKey", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.Low,
+    DefaultParameterSetName = nameof(Path))]
+[OutputType(typeof(FileInfo))]
+public sealed class SaveKvDataKeyCommand : KvReadCommandBase
+{
+    /// <summary>The file to write.</summary>
+    [Parameter(ParameterSetName = ByConnection, Mandatory = true, Position = 0)]
+    [Parameter(ParameterSetName = nameof(Path), Mandatory = true, Position = 0, ValueFromPipeline = true,
+        ValueFromPipelineByPropertyName = true)]
+    [Alias("FilePath", "PSPath")]
+    [ValidateNotNullOrEmpty]
+    [NameTransformation]
+    public string Path { get; set; } = string.Empty;
+
+    /// <summary>Also overwrites a file that is not an earlier copy of this cluster's keys.</summary>
+    [Parameter]
+    [UnsetTransformation(false)]
+    public SwitchParameter Force { get; set; }
+
+    private protected override bool IsWrite => true;
+
+    private protected override void Read()
+    {
+        var path = FullPath(Path);
+        if (ShouldProcess(path, $"Save the data keys of {Used}"))
+        {
+            TryFiles(path, KvErrorId.FileFailed, () => Save(path));
+        }
+    }
+
+    private void Save(string path)
+    {
+        var content = Send((client, call) => new SecretClient(client.Core, call).SaveDataKeysAsync());
+        if (!DataKeyFile.HasKeys(content))
+        {
+            throw new KvValueException(KvErrorId.FileFailed, ErrorCategory.ObjectNotFound, DataKeyFile.NoKey);
+        }
+
+        var mayReplace = Force || DataKeyFile.MayReplace(path, content);
+        WriteFile(path, mayReplace, part => File.WriteAllBytes(part, content));
+        WriteObject(FileItem(path));
+    }
+}

@@ -1,0 +1,34 @@
+using System.Linq;
+using Kv.PowerShell.Errors;
+
+namespace Kv.PowerShell.Remote;
+
+/// <summary>The data keys that kvnode gets for a restore or a salvage.</summary>
+/// <param name="Lines">See <see cref="DataKeyLines"/>.</param>
+/// <param name="Lost">The ids of the keys that the source needs, and that no file has.</param>
+internal sealed record RecoveryKeys(string[] Lines, string[] Lost)
+{
+    public static RecoveryKeys None { get; } = new([], []);
+
+    /// <summary>Refuses a source that kvnode would refuse only after the cluster has been stopped.</summary>
+    public static RecoveryKeys For(ClusterFacts facts, RecoveryRequest request, string name, DataFacts source)
+    {
+        if (source.Inventory?.MissingDataKeys is not { } missing)
+        {
+            return None;
+        }
+
+        string[] lines = [.. request.DataKeys.Union(facts.DataKeys)];
+        string[] lost = [.. missing.Except(lines.Select(DataKeyLines.IdOf))];
+        Require.That(
+            lost.Length == 0 || request.WithoutSecrets,
+            $"{BackupTarget.Shown(name)}: its secrets need the data key {string.Join(", ", lost)}, which no "
+            + "machine has. Pass the file from Save-KvDataKey to -DataKeyFile, or use -WithoutSecrets to "
+            + "continue without their values.",
+            KvErrorId.RestoreFailed);
+        return new(lines, lost);
+    }
+
+    public string[] Warnings() =>
+        [.. Lost.Select(id => $"The secrets of the data key {id} lose their values. Write them again.")];
+}
