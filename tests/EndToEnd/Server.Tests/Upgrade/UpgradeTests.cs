@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json.Nodes;
 using Harness;
+using ServerTests.Recovery;
 using Xunit;
 
 namespace ServerTests.Upgrade;
@@ -18,6 +19,10 @@ public sealed class UpgradeTests : IDisposable
 
     /// <summary>Only archives from format 6 on have this file.</summary>
     private string RecordsFile => Path.Combine(_directory, "records.txt");
+
+    /// <summary>Each line is a key, a space and its secret. Only archives from format 7 on have this
+    /// file.</summary>
+    private string SecretsFile => Path.Combine(_directory, "secrets.txt");
 
     public void Dispose() => Directory.Delete(_directory, recursive: true);
 
@@ -37,6 +42,12 @@ public sealed class UpgradeTests : IDisposable
             if (File.Exists(RecordsFile))
             {
                 Assert.Equal(await File.ReadAllLinesAsync(RecordsFile), await RecordsAsync(node.Url));
+            }
+
+            string[] secrets = File.Exists(SecretsFile) ? await File.ReadAllLinesAsync(SecretsFile) : [];
+            foreach (var words in secrets.Select(line => line.Split(' ')))
+            {
+                Assert.Equal(words[1], await SecretAccess.ReadAsync(node.Url, words[0]));
             }
         }
 
@@ -89,7 +100,13 @@ public sealed class UpgradeTests : IDisposable
             var beforeFill = await RecordTimeAsync(node);
             using var changes = new ChangeClient(node.Url);
             await changes.ApplyAsync(ChangeClient.Puts("changed/", count: 200, "1"), "in a snapshot");
+            await SecretAccess.PutAsync(node.Url, "secret/snapshot", "earlier");
+            await SecretAccess.PutAsync(node.Url, "secret/snapshot", "one");
             await FillAsync(node);
+            await node.CallAsync("/v3/secrets/datakey/replace", "{}");
+            await SecretAccess.PutAsync(node.Url, "secret/log", "two");
+            await node.CallAsync("/v3/secrets/clear", $$"""{"key":"{{JsonClient.Base64("secret/log")}}"}""");
+            await File.WriteAllLinesAsync(SecretsFile, ["secret/snapshot one", "secret/log two"]);
             await changes.ApplyAsync(ChangeClient.Puts("changed/", count: 200, "2"), "in the log");
             await File.WriteAllLinesAsync(RecordsFile, await RecordsAsync(node.Url));
             var afterFill = await RecordTimeAsync(node);
@@ -104,7 +121,7 @@ public sealed class UpgradeTests : IDisposable
             await Command.RunAsync(
                 "tar", "-C", _directory, "--exclude=next.tmp", "-czf",
                 Path.Combine(Releases, $"format-{format}.tar.gz"), "data", "seen.txt", "times.txt",
-                "records.txt");
+                "records.txt", "secrets.txt");
         }
     }
 
