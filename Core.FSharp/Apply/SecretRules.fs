@@ -47,7 +47,8 @@ module internal SecretRules =
     /// secret that the caller can read. Returns the error and its key.
     let check (auth: AuthState) (table: SecretTable) (view: KeyspaceView) caller command =
         let isReadableAt (id: Guid) (key: ReadOnlyMemory<byte>) =
-            currentId view key = id && auth.CheckRead(caller, key, nothing) = StoreError.None
+            currentId view key = id
+            && auth.CheckRead(caller, key, nothing) = StoreError.None
 
         let mayGet (id: Guid) (key: ReadOnlyMemory<byte>) =
             match table.Versions.TryGetValue id with
@@ -84,7 +85,8 @@ module internal SecretRules =
         let mutable rest = table
 
         for entry in table.Keys do
-            let oldest = SecretReference.IdIn(view.At(KeySlice.Of entry.Key, view.CompactRevision))
+            let oldest =
+                SecretReference.IdIn(view.At(KeySlice.Of entry.Key, view.CompactRevision))
 
             for version in entry.Value do
                 if version.Value <= view.CompactRevision && version.Key <> oldest then

@@ -28,7 +28,11 @@ type StoreState internal (data: StoreData) =
     let leaseBytes = Leases.Bytes * int64 data.Leases.Weight
 
     let otherBytes =
-        leaseBytes + data.V2.Bytes + data.Auth.Bytes + data.Records.CommentBytes + data.Secrets.Bytes
+        leaseBytes
+        + data.V2.Bytes
+        + data.Auth.Bytes
+        + data.Records.CommentBytes
+        + data.Secrets.Bytes
 
     member internal _.Data = data
 
@@ -306,10 +310,13 @@ type StoreState internal (data: StoreData) =
     member _.Secrets: SecretState = SecretState data.Secrets
 
     /// False if the command cannot fail `CheckSecrets`. Takes almost no time in a store without secrets.
-    member _.TouchesSecrets(command: Command) : bool = SecretRules.touches data.Secrets command
+    member _.TouchesSecrets(command: Command) : bool =
+        SecretRules.touches data.Secrets command
 
     /// The error of a put that breaks the rules for secrets, with the key of that put.
-    member _.CheckSecrets(caller: Caller, command: Command) : struct (StoreError * ReadOnlyMemory<byte>) =
+    member _.CheckSecrets
+        (caller: Caller, command: Command)
+        : struct (StoreError * ReadOnlyMemory<byte>) =
         SecretRules.check data.Auth data.Secrets (KeyspaceView space) caller command
 
     /// This state for a restore that lacks these data keys. The secrets that need them have no value.

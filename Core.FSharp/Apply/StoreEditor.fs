@@ -348,7 +348,9 @@ type internal StoreEditor(start: StoreData, values: ComparedValues, mayDefer: bo
         if not hasChanges then
             refused StoreError.Malformed
         else
-            let struct (error, reply, next) = SecretRules.apply auth space.View caller change secrets
+            let struct (error, reply, next) =
+                SecretRules.apply auth space.View caller change secrets
+
             secrets <- next
             struct (error, reply)
 

@@ -46,7 +46,13 @@ module internal ChangeBlocks =
 
 [<Sealed; AllowNullLiteral>]
 type internal ChangeBlockWriter
-    (records: RevisionRecords, ids: ChangeIds, table: SecretTable, revision: Revision, blockBytes: int) =
+    (
+        records: RevisionRecords,
+        ids: ChangeIds,
+        table: SecretTable,
+        revision: Revision,
+        blockBytes: int
+    ) =
     let secrets = (SecretCodec.items table).GetEnumerator()
     let mutable hasSecret = secrets.MoveNext()
     let runs = (RevisionRecords.all records).GetEnumerator()

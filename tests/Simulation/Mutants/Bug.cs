@@ -13,6 +13,9 @@ public enum SimulatorKind
     /// <summary>Whole nodes that start with --join.</summary>
     Join,
 
+    /// <summary>Whole nodes whose clients use secrets.</summary>
+    Secrets,
+
     /// <summary>Raft alone, for bugs that whole nodes hide because of additional checks, or reveal only rarely.</summary>
     Cores,
 

@@ -19,6 +19,7 @@ internal static class MutantTable
     {
         SimulatorKind.Etcd => SwarmOptions.OfEtcd(seed),
         SimulatorKind.Join => SwarmOptions.OfJoin(seed),
+        SimulatorKind.Secrets => SwarmOptions.OfSecrets(seed),
         _ => SwarmOptions.Of(seed),
     };
 

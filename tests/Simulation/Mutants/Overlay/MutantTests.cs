@@ -12,7 +12,11 @@ namespace Kv.Simulation;
 public sealed class MutantTests(ITestOutputHelper output)
 {
     public static TheoryData<string> Names =>
-        [.. Bug.All.Where(bug => bug.Simulator is SimulatorKind.Nodes or SimulatorKind.Etcd or SimulatorKind.Join).Select(bug => bug.Name)];
+    [
+        .. Bug.All.Where(bug => bug.Simulator
+            is SimulatorKind.Nodes or SimulatorKind.Etcd or SimulatorKind.Join or SimulatorKind.Secrets)
+            .Select(bug => bug.Name),
+    ];
 
     [Theory]
     [MemberData(nameof(Names))]

@@ -124,12 +124,15 @@ let commands: Command list =
         Command.LeaveEtcd
         Command.EnableChanges
         Command.RaiseRevision 32_000_000_000_000L
-        let version = SecretVersion(Guid "00112233-4455-6677-8899-aabbccddeeff", 7UL, [| 1uy |])
+        let version =
+            SecretVersion(Guid "00112233-4455-6677-8899-aabbccddeeff", 7UL, [| 1uy |])
+
         Command.Secret(SecretChange.UseKey 7UL)
         Command.Secret(SecretChange.Add([| Text.bytes "k" |], [| version |]))
         Command.Secret(SecretChange.Encrypt [| version |])
         Command.Secret(SecretChange.Clear(Text.bytes "a", Text.bytes "b"))
         Command.TokenEnd(EndedToken("u", "digest", 1_700_000_300L), 1_700_000_000L)
+
         Command.Change(
             ChangeRequest(
                 Ask.txn [ Ask.value "k" CompareResult.Equal "v" ] [

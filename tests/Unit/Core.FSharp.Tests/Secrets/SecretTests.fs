@@ -132,7 +132,9 @@ let ``a user who may write a secret can return it to an earlier version`` () =
 
 [<Fact>]
 let ``only the current version of a readable secret can be copied`` () =
-    let copy kind number = asAnna (rotated ()) kind (set "b" number)
+    let copy kind number =
+        asAnna (rotated ()) kind (set "b" number)
+
     Assert.Equal(StoreError.None, copy PermissionKind.Read 2)
     Assert.Equal(StoreError.SecretUnavailable, copy PermissionKind.Write 2)
     Assert.Equal(StoreError.SecretUnavailable, copy PermissionKind.ReadWrite 1)
@@ -155,7 +157,12 @@ let ``clearing destroys all versions except the current one`` () =
 [<Fact>]
 let ``a cleared version cannot return under the former name of a renamed secret`` () =
     let store = rotated ()
-    let rename = [ Operation.Put(Ask.put "b" (referenceOf 2)); Operation.Delete(Ask.delete "a" "") ]
+
+    let rename = [
+        Operation.Put(Ask.put "b" (referenceOf 2))
+        Operation.Delete(Ask.delete "a" "")
+    ]
+
     store.Txn [] rename [] |> ignore
     write store "b" 3
     store.Get<ClearReply>(clear "b" "") |> ignore
