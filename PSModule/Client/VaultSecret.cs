@@ -36,7 +36,7 @@ public sealed class VaultSecret
             using var reader = new JsonTextReader(new StringReader(json));
             reader.DateParseHandling = DateParseHandling.None;
             var entry = JObject.Load(reader);
-            var type = TextIn(entry["Type"]);
+            var type = TextIn(entry[nameof(Type)]);
             return (type, TextIn(entry["Value"])) switch
             {
                 ("String" or "SecureString", { } text) => new(TextOf + type, KvText.Encode(text)),

@@ -49,7 +49,7 @@ internal sealed class SecretCalls(
     public async ValueTask<ReadSecretsResponse> ReadAsync(
         ReadSecretsRequest request, Caller caller, CallToken token)
     {
-        var keys = KeysOf(request.Keys);
+        var keys = KeysOf([.. request.Keys]);
         await store.ReadAsync(token);
         var plan = new ResponsePlan<Page, ReadSecretsResponse>(
             page => ResponseSize.Of(page.Found.Count, page.Bytes),
@@ -94,9 +94,9 @@ internal sealed class SecretCalls(
         return new() { Header = headers.At(state.Revision), File = UnsafeByteOperations.UnsafeWrap(file) };
     }
 
-    private static ReadOnlyMemory<byte>[] KeysOf(IReadOnlyList<ByteString> keys)
+    private static ReadOnlyMemory<byte>[] KeysOf(ByteString[] keys)
     {
-        if (keys.Count > KeysMax)
+        if (keys.Length > KeysMax)
         {
             throw SecretErrors.TooLarge("the request", $"{KeysMax} secrets");
         }
