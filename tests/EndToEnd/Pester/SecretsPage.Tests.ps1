@@ -30,7 +30,7 @@ Describe "The page about an application's settings and secrets" {
         $keys.IsSecret | Should -Be $false, $true, $false
 
         & $blocks[2] | Select-Object -Last 1 | Should -Be 'first password'
-        $rotation = Get-KvChange prod/shop/Db/Password | Where-Object Comment -EQ rotation
+        $rotation = Get-KvChange prod/shop/Db/Password | Where-Object Comment -EQ 'ticket 17'
 
         $null = & $blocks[3]
         { Restore-KvKey prod/shop/Db/Password -Revision $rotation.Revision -Confirm:$false } | Should -Throw '*destroyed*'
