@@ -39,12 +39,45 @@ module internal SecretRules =
         SecretReference.IdIn put.Value.Span <> Guid.Empty
         || (table.IsEnabled && table.Keys.ContainsKey put.Key)
 
-    /// True if the command writes a reference, or a key that holds versions. Only those need `check`.
+    let rec private comparesOf (request: TxnRequest) : Compare seq =
+        seq {
+            yield! request.Compares
+
+            for operation in Seq.append request.Success request.Failure do
+                match operation with
+                | Operation.Txn nested -> yield! comparesOf nested
+                | _ -> ()
+        }
+
+    /// The keys that hold versions, and that the command compares with a plain value.
+    let private comparedWithText (table: SecretTable) (command: Command) =
+        let isText (compare: Compare) =
+            compare.Target = CompareTarget.Value
+            && compare.RangeEnd.IsEmpty
+            && not compare.Value.IsEmpty
+            && SecretReference.IdIn compare.Value.Span = Guid.Empty
+            && table.Keys.ContainsKey compare.Key
+
+        let keysOf (request: TxnRequest) =
+            if table.IsEnabled && request.ComparesValues then
+                comparesOf request |> Seq.filter isText |> Seq.map _.Key |> List.ofSeq
+            else
+                []
+
+        match command with
+        | Command.Txn request -> keysOf request
+        | Command.Change request -> keysOf request.Txn
+        | _ -> []
+
+    /// True if the command writes a reference, or writes or compares a key that holds versions. Only
+    /// those commands need `check`.
     let touches (table: SecretTable) (command: Command) : bool =
         (findPut (fun put -> isTouching table put) command).IsSome
+        || (table.IsEnabled && not (comparedWithText table command).IsEmpty)
 
-    /// A secret never gets a plain value. A key gets only a version that it holds, or a copy of a
-    /// secret that the caller can read. Returns the error and its key.
+    /// A secret never gets a plain value, and is never compared with one: that would be false, and put
+    /// the text into the log. A key gets only a version that it holds, or a copy of a secret that the
+    /// caller can read. Returns the error and its key.
     let check (auth: AuthState) (table: SecretTable) (view: KeyspaceView) caller command =
         let isReadableAt (id: Guid) (key: ReadOnlyMemory<byte>) =
             currentId view key = id
@@ -67,9 +100,14 @@ module internal SecretRules =
             else
                 StoreError.None
 
-        match findPut (fun put -> errorOf put <> StoreError.None) command with
-        | Some put -> struct (errorOf put, put.Key)
-        | None -> struct (StoreError.None, nothing)
+        let compared =
+            comparedWithText table command
+            |> List.tryFind (fun key -> currentId view key <> Guid.Empty)
+
+        match findPut (fun put -> errorOf put <> StoreError.None) command, compared with
+        | Some put, _ -> struct (errorOf put, put.Key)
+        | None, Some key -> struct (StoreError.IsSecret, key)
+        | None, None -> struct (StoreError.None, nothing)
 
     /// Notes a put that `check` has allowed.
     let afterPut (put: PutRequest) (revision: Revision) (table: SecretTable) : SecretTable =

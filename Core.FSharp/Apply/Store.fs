@@ -313,7 +313,7 @@ type StoreState internal (data: StoreData) =
     member _.TouchesSecrets(command: Command) : bool =
         SecretRules.touches data.Secrets command
 
-    /// The error of a put that breaks the rules for secrets, with the key of that put.
+    /// The error of a put or a compare that breaks the rules for secrets, with its key.
     member _.CheckSecrets
         (caller: Caller, command: Command)
         : struct (StoreError * ReadOnlyMemory<byte>) =

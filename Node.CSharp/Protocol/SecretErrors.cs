@@ -33,14 +33,15 @@ internal static class SecretErrors
     public static EtcdException TooLarge(string part, string limit) =>
         new(StatusCode.InvalidArgument, $"etcdserver: {part} exceeds the limit of {limit}");
 
-    /// <summary>Returns the error of a put that breaks the rules for secrets.</summary>
+    /// <summary>Returns the error of a put or a compare that breaks the rules for secrets.</summary>
     /// <param name="key">Empty if it is not known.</param>
     public static EtcdException OfPut(StoreError error, ReadOnlySpan<byte> key)
     {
         var shown = Encoding.UTF8.GetString(key[..Math.Min(key.Length, KeyBytesShown)]);
         var subject = key.IsEmpty ? "a key" : $"the key '{shown}'";
         var message = error == StoreError.IsSecret
-            ? $"{subject} is a secret, and cannot get a plain value: write a secret, or remove the key first"
+            ? $"{subject} is a secret, and cannot get a plain value or be compared with one: write a "
+                + "secret, compare its revision, or remove the key first"
             : $"{subject} cannot get this version of a secret: the version is destroyed, belongs to another "
                 + "cluster, or is not the current value of a key that you may read";
         return new(StatusCode.FailedPrecondition, "etcdserver: " + message);

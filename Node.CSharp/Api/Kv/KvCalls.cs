@@ -201,6 +201,11 @@ internal sealed class KvCalls(ReplicatedStore store, NodeContext node, ResponseH
     {
         var state = store.State;
         StoreErrors.ThrowIfAny(state.CheckTxn(caller, txn));
+        if (txn.ComparesValues)
+        {
+            ReplicatedStore.RequireSecretRules(state, Command.NewTxn(txn), caller);
+        }
+
         var compared = state.ValuesComparedBy(txn);
         if (compared is not null)
         {

@@ -145,7 +145,7 @@ internal sealed class ReplicatedStore(
 
     /// <summary>Keeps a plain value for a secret out of the log. The store checks the same rules again when
     /// it applies the command.</summary>
-    /// <exception cref="EtcdException">A put breaks the rules for secrets.</exception>
+    /// <exception cref="EtcdException">A put or a compare breaks the rules for secrets.</exception>
     public static void RequireSecretRules(StoreState state, Command command, Caller caller)
     {
         if (state.CheckSecrets(caller, command) is (not StoreError.None and var error, var key))

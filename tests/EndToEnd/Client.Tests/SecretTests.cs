@@ -40,6 +40,9 @@ public sealed class SecretTests(SharedServer server)
         Assert.Contains("GetSecretAsync", misuse.Message);
         var write = await Assert.ThrowsAsync<KvException>(() => _kv.PutAsync("secret/kept", "plain"));
         Assert.Contains("is a secret", write.Message);
+        var compare = await Assert.ThrowsAsync<KvException>(
+            () => _kv.Transaction().If(KvCondition.HasValue("secret/kept", "plain")).CommitAsync());
+        Assert.Contains("compare its revision", compare.Message);
         var read = await Assert.ThrowsAsync<KvException>(() => _kv.GetSecretAsync("secret/plain"));
         Assert.Contains("is not a secret", read.Message);
     }

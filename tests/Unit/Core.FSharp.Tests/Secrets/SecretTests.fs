@@ -96,6 +96,21 @@ let ``a plain value for a secret is refused in every kind of write`` () =
         Assert.Equal(StoreError.IsSecret, store.Fail command)
 
 [<Fact>]
+let ``a secret can be compared with a reference, but not with a plain value`` () =
+    let store = rotated ()
+
+    let comparing (value: string) =
+        Ask.txn [ Ask.value "a" CompareResult.Equal value ] [] []
+
+    let nested = Ask.txn [] [] [ Operation.Txn(comparing "plain") ]
+    Assert.Equal(StoreError.IsSecret, store.Fail(Command.Txn(comparing "plain")))
+    Assert.Equal(StoreError.IsSecret, store.Fail(Command.Txn nested))
+    Assert.True(store.Get<TxnReply>(Command.Txn(comparing (referenceOf 2))).Succeeded)
+    Assert.False(store.Get<TxnReply>(Command.Txn(comparing "")).Succeeded)
+    store.Delete("a", "") |> ignore
+    Assert.False(store.Get<TxnReply>(Command.Txn(comparing "plain")).Succeeded)
+
+[<Fact>]
 let ``a batch of puts sees a secret that an earlier put of the batch has written`` () =
     let store = rotated ()
     let plain (key: string) = Command.Put(Ask.put key "plain")
