@@ -20,7 +20,7 @@ internal static class ChangeErrors
     public static EtcdException TooLargeForWatchers => Invalid(
         $"{EtcdErrors.RequestTooLarge.Message}: the events of the change, with previous values, exceed "
         + "4 MiB, which stops watchers with gRPC's default limit: split the change, or set allow_large if "
-        + "all watchers of its keys accept larger messages");
+        + "all watchers of its keys accept larger messages (Kv's clients can do both from 0.8.0 on)");
 
     public static EtcdException InvalidId => Invalid("etcdserver: the id of a change must have 16 bytes");
 

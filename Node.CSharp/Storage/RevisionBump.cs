@@ -7,6 +7,9 @@ internal static class RevisionBump
     /// <summary>For a clock that is behind: more than a cluster writes between two snapshots.</summary>
     public const long Fixed = 1_000_000_000;
 
+    /// <summary>How far a time that members share may differ from their clocks.</summary>
+    public static readonly TimeSpan TimeTolerance = TimeSpan.FromDays(1);
+
     /// <summary>One second, in revisions.</summary>
     private const long LeadMin = 1_000_000;
 

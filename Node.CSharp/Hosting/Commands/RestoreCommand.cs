@@ -222,7 +222,21 @@ internal sealed class RestoreCommand
     }
 
     /// <summary>Fixes the number of revisions to skip.</summary>
-    private long BumpFrom(long saved) => _bump ??= RevisionBump.Of(saved, _bumpTime ?? DateTimeOffset.UtcNow);
+    /// <exception cref="OptionsException">The given time is not current.</exception>
+    private long BumpFrom(long saved)
+    {
+        var now = DateTimeOffset.UtcNow;
+        var time = _bumpTime ?? now;
+        if (_bump is null && (time - now).Duration() > RevisionBump.TimeTolerance)
+        {
+            throw new OptionsException(
+                "--bump-time differs from the clock by more than a day, so revisions could repeat: use the "
+                + "current time for every new restore. If the other members were restored with this time, "
+                + $"pass --bump-revision={RevisionBump.Of(saved, time)} instead");
+        }
+
+        return _bump ??= RevisionBump.Of(saved, time);
+    }
 
     /// <summary>Returns true if there is nothing to do: the node has data, and the flags keep existing data.</summary>
     private bool IsDone(NodeOptions options)

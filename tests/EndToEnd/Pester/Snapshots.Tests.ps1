@@ -95,9 +95,10 @@ Describe 'A snapshot' {
         }
         { Restore-KvSnapshot $TestDrive/one.db -DataDirectory $TestDrive/a.kv @member -Confirm:$false } |
             Should -Throw '*-BumpTime*'
-        $member.BumpTime = '2026-01-01T01:00:00Z'
+        $member.BumpTime = [datetime]::UtcNow.Date.AddHours(12)
+        $microseconds = [long] ($member.BumpTime - [datetime] '2026-01-01').TotalSeconds * 1000000
         Restore-KvSnapshot $TestDrive/one.db -DataDirectory $TestDrive/a.kv @member -Confirm:$false 6>&1 |
-            Should -BeLike '*revision 3600000000,*'
+            Should -BeLike "*revision $microseconds,*"
         Get-ChildItem $TestDrive/a.kv | Should -Not -BeNullOrEmpty
     }
 }

@@ -23,7 +23,14 @@ public sealed class RestoredRevisionTests
             Tools.KvNode, "snapshot", "restore", file, $"--data-dir={cluster.Directory}/refused", Two);
         Assert.Contains("add --bump-time", refused.Error, StringComparison.Ordinal);
         Assert.Equal((1, false), (refused.ExitCode, Directory.Exists($"{cluster.Directory}/refused")));
-        Assert.Equal(3_600_000_000, await RestoreAsync(Two, "--bump-time=2026-01-01T01:00:00Z"));
+        var today = DateTime.UtcNow.Date.AddHours(12);
+        var microseconds = (long)(today - new DateTime(2026, 1, 1)).TotalMicroseconds;
+        Assert.Equal(microseconds, await RestoreAsync(Two, $"--bump-time={today:s}Z"));
+        var outdated = await Command.TryAsync(
+            Tools.KvNode, "snapshot", "restore", file, $"--data-dir={cluster.Directory}/refused", Two,
+            "--bump-time=2026-01-01T01:00:00Z");
+        Assert.Contains("pass --bump-revision=3599999999 ", outdated.Error, StringComparison.Ordinal);
+        Assert.Equal((1, false), (outdated.ExitCode, Directory.Exists($"{cluster.Directory}/refused")));
         Assert.Equal(6, await RestoreAsync("--bump-revision=5"));
         Assert.Equal(1, await RestoreAsync("--bump-revision=0"));
 
