@@ -23,6 +23,9 @@ internal static class DataKeyFile
     public static string Outdated(string command) =>
         $"A saved file with the data keys is now outdated. Save it again with {command}.";
 
+    public static string IsForeign(string path) =>
+        $"{path} contains something other than the data keys of this cluster: choose another file";
+
     public static bool HasKeys(byte[] content) => KeysIn(Encoding.UTF8.GetString(content)).Any();
 
     /// <summary>Returns true if new content has everything that a file has. Any other file may be the last

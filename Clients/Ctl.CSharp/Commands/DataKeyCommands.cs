@@ -27,7 +27,7 @@ internal sealed class DataKeySaveCommand()
         {
             Invocation.Require(
                 DataKeyFile.MayReplace(PrivateFiles.Replaceable(path), content),
-                $"{path} contains something other than the data keys of this cluster: choose another file",
+                DataKeyFile.IsForeign(path),
                 ExitCode.Error);
             await PrivateFiles.WriteWholeAsync(path, async file =>
             {

@@ -104,7 +104,10 @@ public sealed class RestoreKvKeyCommand : ChangeCommandBase
         catch (KvException failure)
             when (failure.ErrorId is KvErrorId.KeyIsSecret or KvErrorId.SecretNotFound)
         {
-            failure.Advice = $"{failure.Advice} To restore only the other keys, add -ExcludeSecrets.".Trim();
+            const string FromBackup = "For a secret that only a backup has, restore that backup into a "
+                + "second cluster, and copy the secret with Get-KvSecret and Set-KvKey.";
+            var advice = failure.ErrorId == KvErrorId.SecretNotFound ? FromBackup : failure.Advice;
+            failure.Advice = $"{advice} To restore only the other keys, add -ExcludeSecrets.".Trim();
             throw;
         }
     });

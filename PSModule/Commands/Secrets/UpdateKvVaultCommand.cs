@@ -36,14 +36,25 @@ public sealed class UpdateKvVaultCommand : ChangeCommandBase
         }
     });
 
-    private static KeyWrite SecretOf(KeyValue row) =>
-        VaultSecret.Parse(KvText.Decode(row.Value)) is { } secret
-            ? new(row.Key, secret.Bytes, secret.Type)
-            : throw new KvValueException(
-                KvErrorId.ValueNotJson,
-                ErrorCategory.InvalidData,
-                $"The key '{KvText.Decode(row.Key)}' was not written by the vault, so nothing was converted. "
-                + "Remove the key, or write it with Set-KvKey -Secret.");
+    private static KeyWrite SecretOf(KeyValue row)
+    {
+        var key = KvText.Decode(row.Key);
+        var secret = VaultSecret.Parse(KvText.Decode(row.Value)) ?? throw new KvValueException(
+            KvErrorId.ValueNotJson,
+            ErrorCategory.InvalidData,
+            $"The key '{key}' was not written by the vault, so nothing was converted. "
+            + "Remove the key, or write it with Set-KvKey -Secret.");
+        if (secret.Bytes.Length > SecretValues.BytesMax)
+        {
+            throw new KvValueException(
+                KvErrorId.RequestTooLarge,
+                ErrorCategory.LimitsExceeded,
+                $"The value of '{key}' exceeds the limit of {SecretValues.BytesMax >> 10} KiB for a secret, "
+                + "so nothing was converted. Split the value, or move it out of the vault.");
+        }
+
+        return new(row.Key, secret.Bytes, secret.Type);
+    }
 
     private void Convert(List<KeyValue> rows, List<KeyWrite> writes)
     {

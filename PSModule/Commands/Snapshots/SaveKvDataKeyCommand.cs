@@ -19,11 +19,6 @@ public sealed class SaveKvDataKeyCommand : KvReadCommandBase
     [NameTransformation]
     public string Path { get; set; } = string.Empty;
 
-    /// <summary>Also overwrites a file that is not an earlier copy of this cluster's keys.</summary>
-    [Parameter]
-    [UnsetTransformation(false)]
-    public SwitchParameter Force { get; set; }
-
     private protected override bool IsWrite => true;
 
     private protected override void Read()
@@ -43,8 +38,13 @@ public sealed class SaveKvDataKeyCommand : KvReadCommandBase
             throw new KvValueException(KvErrorId.FileFailed, ErrorCategory.ObjectNotFound, DataKeyFile.NoKey);
         }
 
-        var mayReplace = Force || DataKeyFile.MayReplace(path, content);
-        WriteFile(path, mayReplace, part => File.WriteAllBytes(part, content));
+        if (!DataKeyFile.MayReplace(path, content))
+        {
+            var message = DataKeyFile.IsForeign(path) + ".";
+            throw new KvValueException(KvErrorId.FileFailed, ErrorCategory.ResourceExists, message);
+        }
+
+        WriteFile(path, mayReplace: true, part => File.WriteAllBytes(part, content));
         WriteObject(FileItem(path));
     }
 }

@@ -35,7 +35,7 @@ Describe 'The data keys' -Tag Extended {
         "$(Update-KvDataKey -Connection $connection 3>&1)" | Should -BeLike '*outdated*Save-KvDataKey*'
         (Save-KvDataKey $file -Connection $connection).Length | Should -BeGreaterThan $before
         Set-Content $TestDrive/other precious
-        { Save-KvDataKey $TestDrive/other -Connection $connection } | Should -Throw -ErrorId 'KvFileFailed*'
+        { Save-KvDataKey $TestDrive/other -Connection $connection } | Should -Throw '*choose another file*'
     }
 
     It 'are needed to restore a snapshot in another place' {

@@ -203,6 +203,8 @@ namespace Microsoft.PowerShell.SecretManagement
         { Update-KvVault team/mistyped -Connection $asRoot } | Should-FailOnce KvKeyNotFound
         Set-KvKey team/old/value/e other -Connection $asRoot
         { Update-KvVault team/old -Connection $asRoot } | Should-FailOnce KvValueNotJson
+        Set-KvKey team/old/value/e @{ Type = 'String'; Value = 'x' * 600KB } -AsJson -Connection $asRoot
+        { Update-KvVault team/old -Connection $asRoot } | Should -Throw "*'team/old/value/e' exceeds*"
     }
 
     It 'reports the cause of an error' {
