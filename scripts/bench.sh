@@ -6,10 +6,11 @@
 #   scripts/bench.sh core [OPTION...]   the core alone, with the options of BenchmarkDotNet
 set -euo pipefail
 root=$(cd "$(dirname "$0")/.." && pwd)
+export DOTNET_ROLL_FORWARD=Major # "dotnet pwsh" is built for .NET 10.
 
 build() { # project; sets program
   dotnet build "$root/tests/Benchmarks/$1" -c Release -v quiet --nologo -clp:NoSummary >&2
-  program=$root/tests/Benchmarks/$1/bin/Release/net10.0/$1.dll
+  program=$root/tests/Benchmarks/$1/bin/Release/net11.0/$1.dll
 }
 
 case "${1:-}" in

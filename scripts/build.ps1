@@ -29,7 +29,7 @@ $lock = [Threading.Mutex]::new($false, 'Kv.Build')
 # The wait also acquires a mutex whose owner was killed.
 try { $null = $lock.WaitOne() } catch [Threading.AbandonedMutexException] { }
 try {
-    if (-not (Get-Command dotnet -ErrorAction Ignore)) { throw 'Install the .NET SDK 10 first: https://dotnet.microsoft.com/download' }
+    if (-not (Get-Command dotnet -ErrorAction Ignore)) { throw 'Install the .NET SDK 11 first: https://dotnet.microsoft.com/download' }
     if ((Invoke-Cache '-t:Begin' '-getProperty:IsCurrent') -contains 'true') { exit 0 }
     Write-Output 'building Kv; the first build takes a few minutes'
     $clock = [Diagnostics.Stopwatch]::StartNew()

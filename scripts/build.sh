@@ -18,7 +18,7 @@ cache() { dotnet msbuild scripts/dev/BuildCache.proj -nologo -v:quiet -p:Kind=$k
 has_system_runtime() {
   local root
   for root in $(cat /etc/dotnet/install_location* 2>/dev/null) /usr/share/dotnet /usr/local/share/dotnet; do
-    if compgen -G "$root/shared/Microsoft.AspNetCore.App/10.*" >/dev/null; then return 0; fi
+    if compgen -G "$root/shared/Microsoft.AspNetCore.App/11.*" >/dev/null; then return 0; fi
   done
   return 1
 }
@@ -58,7 +58,7 @@ if ! command -v dotnet >/dev/null && [ -e $state/complete ]; then
   echo "build.sh: dotnet is not in the PATH; using the last build, which may be outdated" >&2
   exit
 fi
-command -v dotnet >/dev/null || { echo "build.sh: install the .NET SDK 10 first: https://dotnet.microsoft.com/download" >&2; exit 1; }
+command -v dotnet >/dev/null || { echo "build.sh: install the .NET SDK 11 first: https://dotnet.microsoft.com/download" >&2; exit 1; }
 . scripts/dev/compilers.sh
 mkdir -p $state
 # One build at a time. macOS has Perl, but no flock.

@@ -11,4 +11,4 @@ else
   [ -n "${KVNODE:-}" ] || "$root/scripts/build.sh" >&2
   dotnet build "$root/tests/EndToEnd/Torture" -c Release -v quiet --nologo -clp:NoSummary >&2
 fi
-exec dotnet "$root/tests/EndToEnd/Torture/bin/Release/net10.0/Torture.dll" takeover "$@"
+exec dotnet "$root/tests/EndToEnd/Torture/bin/Release/net11.0/Torture.dll" takeover "$@"

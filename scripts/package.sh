@@ -7,6 +7,7 @@
 #   build, append -portable to the RID.
 set -euo pipefail
 cd "$(dirname "$0")/.."
+export DOTNET_ROLL_FORWARD=Major # "dotnet pwsh" is built for .NET 10.
 image=no rids=()
 for argument in "$@"; do
   case $argument in

@@ -47,4 +47,4 @@ done
 build=(dotnet build "$project" -c Release -v quiet --nologo)
 [ $root = . ] || build=(tests/Simulation/Mutants/build.sh "$project")
 log=$("${build[@]}") || { echo "$log" >&2; exit 1; }
-exec dotnet "$root/$project/bin/Release/net10.0/$(basename "$project").dll" "${arguments[@]}"
+exec dotnet "$root/$project/bin/Release/net11.0/$(basename "$project").dll" "${arguments[@]}"

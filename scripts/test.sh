@@ -3,7 +3,7 @@
 # usage: test.sh [TIER...]     --help lists the tiers; the default needs only the .NET SDK
 # With STRICT_BUILD=1, formatters and analyzers also run, and warnings are errors.
 cd "$(dirname "$0")/.." || exit
-command -v dotnet >/dev/null || { echo "test.sh: install the .NET SDK 10 first" >&2; exit 1; }
+command -v dotnet >/dev/null || { echo "test.sh: install the .NET SDK 11 first" >&2; exit 1; }
 export DOTNET_NOLOGO=1
 . scripts/dev/dotnet-root.sh
 # Without the ICU libraries, the SDK and PowerShell start only in this mode.

@@ -33,4 +33,4 @@ else
   dotnet build "$root/tests/EndToEnd/Torture" -c Release -v quiet --nologo -clp:NoSummary >&2
 fi
 exec unshare --mount --net --pid --fork --kill-child --mount-proc --propagation private sh -c '
-  mkdir -p /run/netns && mount -t tmpfs netns /run/netns && ip link set lo up && dotnet "$@"' sh "$root/tests/EndToEnd/Torture/bin/Release/net10.0/Torture.dll" "$@"
+  mkdir -p /run/netns && mount -t tmpfs netns /run/netns && ip link set lo up && dotnet "$@"' sh "$root/tests/EndToEnd/Torture/bin/Release/net11.0/Torture.dll" "$@"

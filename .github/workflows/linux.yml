@@ -24,7 +24,7 @@ jobs:
           fetch-depth: 0
       - uses: actions/setup-dotnet@v5
         with:
-          dotnet-version: 10.0.x
+          dotnet-version: 11.0.x
       - run: .ci/run
       - if: failure()
         name: Make the logs of tests that ran as root readable
@@ -44,7 +44,7 @@ jobs:
         run: echo "DOTNET_INSTALL_DIR=$RUNNER_TEMP/dotnet" >>"$GITHUB_ENV"
       - uses: actions/setup-dotnet@v5
         with:
-          dotnet-version: 10.0.100
+          dotnet-version: 11.0.100
       # Builds as a user does, because analyzers differ between SDKs.
       - run: STRICT_BUILD=0 scripts/test.sh --standard --extended
 
@@ -66,7 +66,7 @@ jobs:
           fetch-depth: 0
       - uses: actions/setup-dotnet@v5
         with:
-          dotnet-version: 10.0.x
+          dotnet-version: 11.0.x
       - run: scripts/test.sh --${{ matrix.tier }}
       - if: failure()
         name: Make the logs of tests that ran as root readable

@@ -25,7 +25,7 @@ jobs:
       - uses: actions/checkout@v5
       - uses: actions/setup-dotnet@v5
         with:
-          dotnet-version: 10.0.x
+          dotnet-version: 11.0.x
       - run: scripts/test.sh
 
   build:
@@ -37,7 +37,7 @@ jobs:
         run: scripts/dev/check-tag.sh "$GITHUB_REF_NAME"
       - uses: actions/setup-dotnet@v5
         with:
-          dotnet-version: 10.0.x
+          dotnet-version: 11.0.x
       - run: scripts/release.sh
       - uses: actions/upload-artifact@v4
         with:

@@ -20,7 +20,7 @@ jobs:
       - uses: actions/checkout@v5
       - uses: actions/setup-dotnet@v5
         with:
-          dotnet-version: 10.0.x
+          dotnet-version: 11.0.x
       - run: ./scripts/test.ps1 --standard --extended
       - name: Run the module's specs in Windows PowerShell 5.1
         if: ${{ !cancelled() }}

@@ -7,6 +7,6 @@ set -euo pipefail
 root=$(cd "$(dirname "$0")/../.." && pwd)
 dotnet build "$root/tests/Unit/Fuzz" -c Release -v quiet --nologo >&2
 case "${1:-}" in
-  --list | --try) exec "$root/tests/Unit/Fuzz/bin/Release/net10.0/Fuzz" "$@" ;;
+  --list | --try) exec "$root/tests/Unit/Fuzz/bin/Release/net11.0/Fuzz" "$@" ;;
 esac
-exec "$root/tests/Unit/Fuzz/bin/Release/net10.0/Fuzz" --cases "$root/tests/Unit/Fuzz/cases" "$@"
+exec "$root/tests/Unit/Fuzz/bin/Release/net11.0/Fuzz" --cases "$root/tests/Unit/Fuzz/cases" "$@"

@@ -213,9 +213,11 @@ install_previous() {
   sources=$(mktemp -d)
   git archive d0f52927 | tar -x -C "$sources" ||
     fail "this needs the repository's history: run git fetch --unshallow"
+  # That release asks for the SDK 10. A later SDK builds it, and a later runtime runs it.
+  rm "$sources/global.json"
   KV_NATIVE=0 "$sources/scripts/dev/publish-kvctl.sh" "$PWD/$folder/kvnode"
   for part in Node.CSharp:kvnode PSModule:Kv; do
-    dotnet publish "$sources/${part%:*}" -c Release -o "$folder/${part#*:}" -v quiet --nologo \
+    DOTNET_ROLL_FORWARD=Major dotnet publish "$sources/${part%:*}" -c Release -o "$folder/${part#*:}" -v quiet --nologo \
       -p:RunAnalyzers=false -p:TreatWarningsAsErrors=false
   done
   rm -rf "$sources"
@@ -229,6 +231,7 @@ install_old-chart() {
   echo "building Kv 0.7.0, whose pods must be upgradable"
   sources=$(mktemp -d)
   git archive d0f52927 | tar -x -C "$sources" || fail "this needs the repository's history: run git fetch --unshallow"
+  rm "$sources/global.json"
   dotnet publish "$sources/Node.CSharp" -c Release -o $folder/kvnode -v quiet --nologo --self-contained \
     -p:PublishReadyToRun=false -p:RunAnalyzers=false -p:TreatWarningsAsErrors=false
   mv "$sources/deploy" $folder

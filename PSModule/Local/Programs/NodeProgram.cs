@@ -76,7 +76,7 @@ internal static class NodeProgram
 
     private static string FindDotNet(string program) => ProgramPath.Find(DotNet) ?? throw NotFound(
         $"'{program}' needs .NET, and {DotNet} is not in the PATH.",
-        "Install the ASP.NET Core Runtime 10 from https://dotnet.microsoft.com/download/dotnet/10.0.");
+        "Install the ASP.NET Core Runtime 11 from https://dotnet.microsoft.com/download/dotnet/11.0.");
 
     private static string Existing(string path, string source) => File.Exists(path)
         ? Path.GetFullPath(path)

@@ -35,7 +35,7 @@ Describe 'Before it changes anything, Install-KvCluster' {
         Invoke-Command (Get-Machine a) { $listener.Stop() }
         Invoke-Command (Get-Machine b) { Remove-Item function:Get-Date; nft delete table ip wall }
         ssh c umount $runtime /var/lib
-        'c: the ASP.NET Core Runtime 10 is missing.* Install', 'c: the disk .* 10 MiB free', 'b: its clock .* NTP', 'a: port 2379 is in use. Stop',
+        'c: the ASP.NET Core Runtime 11 is missing.* Install', 'c: the disk .* 10 MiB free', 'b: its clock .* NTP', 'a: port 2379 is in use. Stop',
         'a: it cannot reach b:2380 .* firewall', 'b: this computer cannot reach b:2379' | ForEach-Object { $message | Should -Match $_ }
         Assert-Empty
     }

@@ -22,7 +22,7 @@ BeforeAll {
         holder = Get-ShellCommand "try { Use-KvLock job -StopOnLoss -Reason `$PID { Start-Sleep 3600 } }
             catch { `$_.FullyQualifiedErrorId }"
         kvctl = $kvctl + 'watch', 'web/', '--prefix', '--one-line'
-        service = 'dotnet', "$repository/tests/Support/DrillService/bin/Release/net10.0/DrillService.dll",
+        service = 'dotnet', "$repository/tests/Support/DrillService/bin/Release/net11.0/DrillService.dll",
             "--ConnectionStrings:kv=Profile=$profileFile;User=app;Password=$secret"
     }
 

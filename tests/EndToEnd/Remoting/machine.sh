@@ -33,7 +33,7 @@ install_system() {
   write etc/pam.d/sudo 'auth required pam_unix.so' {account,session}' required pam_permit.so'
   write etc/group root:x:0: users:x:100:
   write etc/dotnet/install_location /opt/dotnet
-  tuning=$(env | sed -nE '/^DOTNET_(TC_|Tiered|EnableWrite|ThreadPool)/p' | xargs)
+  tuning=$(env | sed -nE '/^DOTNET_(ROLL_FORWARD|TC_|Tiered|EnableWrite|ThreadPool)/p' | xargs)
   write etc/systemd/system.conf '[Manager]' "DefaultEnvironment=AWS_EC2_METADATA_DISABLED=true $tuning"
   write etc/systemd/journald.conf '[Journal]' ReadKMsg=no Audit= Storage=volatile
   write etc/ssh/sshd_config 'HostKey /etc/ssh/host' 'AuthorizedKeysFile /etc/ssh/user.pub' \

@@ -4,6 +4,7 @@
 # usage: run.sh COMMAND...
 set -euo pipefail
 cd "$(dirname "$0")/../../.."
+export DOTNET_ROLL_FORWARD=Major # "dotnet pwsh" is built for .NET 10.
 
 if [ -z "${MACHINES:-}" ]; then
   MACHINES=$(mktemp -d)

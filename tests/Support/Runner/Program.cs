@@ -30,6 +30,9 @@ if (tiers.Any(tier => tier.Name == "long")
     Console.WriteLine($"To repeat this run, set TEST_SEED={seed}");
 }
 
+// The PowerShell of .config/dotnet-tools.json is built for .NET 10, which the SDK does not include.
+Environment.SetEnvironmentVariable("DOTNET_ROLL_FORWARD", "Major");
+
 var suites = new Suites(tiers);
 var usesSudo = !Environment.IsPrivilegedProcess && Enum.GetValues<Phase>().SelectMany(suites.In).Any(job => job.IsRoot);
 // Tests of a program that did not build would mislead.

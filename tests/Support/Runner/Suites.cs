@@ -153,7 +153,7 @@ internal sealed class Suites(IReadOnlyList<Tier> chosen)
     /// <summary>Runs tests of a built project. A test that hangs is reported by name, and ends only its suite.</summary>
     private static Job Xunit(string project, string suffix = "", string? filter = null, params string[] settings) => new(Path.GetFileName(project) + suffix,
     [
-        "dotnet", "test", $"{project}/bin/Release/net10.0/{Path.GetFileName(project)}.dll", "--nologo",
+        "dotnet", "test", $"{project}/bin/Release/net11.0/{Path.GetFileName(project)}.dll", "--nologo",
         "--filter", $"({filter ?? Tier.Plain}){(OperatingSystem.IsLinux() ? "" : "&Needs!=linux")}",
         "--blame-hang", "--blame-hang-timeout", "15m", "--blame-hang-dump-type", "none", "--results-directory", Job.Evidence,
         "--logger", $"trx;LogFileName={Job.ReportFile}", "--logger", "console;verbosity=minimal", "--", .. settings,

@@ -68,7 +68,7 @@ public sealed class PackageTests(PackageTests.Application application, FaultyClu
             await File.WriteAllTextAsync(Path.Combine(_directory, "App.csproj"), $"""
                 <Project Sdk="Microsoft.NET.Sdk.Web">
                   <PropertyGroup>
-                    <TargetFramework>net10.0</TargetFramework>
+                    <TargetFramework>net11.0</TargetFramework>
                     <ImplicitUsings>enable</ImplicitUsings>
                     <InvariantGlobalization>true</InvariantGlobalization>
                     <RestoreSources>{DocsPage.Repository}/artifacts/packages;{cache}</RestoreSources>
@@ -91,7 +91,7 @@ public sealed class PackageTests(PackageTests.Application application, FaultyClu
 
         internal ServerProcess Start(params string[] arguments)
         {
-            _started.Add(ServerProcess.Start("dotnet", [Path.Combine(_directory, "bin/Debug/net10.0/App.dll"), .. arguments]));
+            _started.Add(ServerProcess.Start("dotnet", [Path.Combine(_directory, "bin/Debug/net11.0/App.dll"), .. arguments]));
             return _started[^1];
         }
     }

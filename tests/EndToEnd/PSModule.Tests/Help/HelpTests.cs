@@ -64,7 +64,7 @@ public sealed class HelpTests
         File.WriteAllText(manifest, "@{ PrivateData = @{ PSData = @{ ProjectUri = 'https://example.org/kv' } } }");
         var configuration = Directory.GetParent(AppContext.BaseDirectory)!.Parent!.Name;
         await Harness.Command.RunAsync(
-            "dotnet", Commands.Source("PSModule", "Help", "bin", configuration, "net10.0", "MakeHelp.dll"),
+            "dotnet", Commands.Source("PSModule", "Help", "bin", configuration, "net11.0", "MakeHelp.dll"),
             Path.Combine(AppContext.BaseDirectory, "Kv.dll"), manifest, Commands.Source("PSModule", "Help"), help);
         Assert.Contains("<maml:uri>https://example.org/kv/blob/HEAD/PSModule/Help/Set-KvKey.md</maml:uri>", File.ReadAllText(help));
     }

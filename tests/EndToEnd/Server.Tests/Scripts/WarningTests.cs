@@ -45,7 +45,7 @@ public sealed class WarningTests : IAsyncLifetime
         // The build of the repository has put this package in the cache.
         Write("Small.csproj", """
             <Project Sdk="Microsoft.NET.Sdk">
-              <PropertyGroup><TargetFramework>net10.0</TargetFramework></PropertyGroup>
+              <PropertyGroup><TargetFramework>net11.0</TargetFramework></PropertyGroup>
               <ItemGroup><PackageReference Include="Newtonsoft.Json" /></ItemGroup>
             </Project>
             """);

@@ -3,6 +3,7 @@
 # usage: build.sh [PART...]     tools (.NET, PowerShell, Pester and xunit), kvnode, kvctl or module; the default is all of them
 set -euo pipefail
 cd "$(dirname "$0")/../../../.."
+export DOTNET_ROLL_FORWARD=Major # "dotnet pwsh" is built for .NET 10.
 out=artifacts/windows
 project=tests/EndToEnd/Windows/Wine/Packages.proj
 publish=(dotnet publish -c Release -v quiet --nologo)

@@ -26,7 +26,7 @@ WINEDLLOVERRIDES=mscoree,mshtml= "$wine/wine64" wineboot --init
 # Wine has no ICU, and sometimes drops a connection when a pool thread exits. It loses the AVX-512 registers of a
 # thread that the garbage collector suspends, which corrupts data. Services get their variables from the registry.
 for variable in DOTNET_SYSTEM_GLOBALIZATION_INVARIANT=1 DOTNET_EnableWriteXorExecute=0 DOTNET_ThreadPool_ThreadsToKeepAlive=1000 \
-  DOTNET_EnableAVX512=0 'DOTNET_ROOT=C:\Program Files\dotnet'; do
+  DOTNET_EnableAVX512=0 DOTNET_ROLL_FORWARD=Major 'DOTNET_ROOT=C:\Program Files\dotnet'; do
   "$wine/wine64" reg add 'HKLM\System\CurrentControlSet\Control\Session Manager\Environment' /v "${variable%=*}" /d "${variable#*=}" /f >/dev/null
 done
 # Shut down: after the first boot, new services are found only intermittently.
@@ -35,7 +35,7 @@ done
 ln -s "$PWD"/artifacts/windows/{dotnet,pwsh} "$WINEPREFIX/drive_c/Program Files"
 export WINEPATH='C:\Program Files\pwsh'
 
-tests=$2/bin/Release/net10.0/${2##*/}
+tests=$2/bin/Release/net11.0/${2##*/}
 if [ -e "$tests.dll" ]; then
   # There is no SDK for dotnet test. The copy must be in the repository, and xunit's console next to the tests.
   copy=artifacts/windows/${2##*/}
