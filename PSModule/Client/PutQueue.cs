@@ -131,7 +131,9 @@ internal sealed class PutQueue(
     {
         if (patience > TimeSpan.Zero && Due() is { } due)
         {
-            await Task.WhenAny(due, Task.Delay(patience)).ConfigureAwait(false);
+            using var timer = new CancellationTokenSource();
+            await Task.WhenAny(due, Task.Delay(patience, timer.Token)).ConfigureAwait(false);
+            timer.Cancel();
         }
 
         lock (_gate)

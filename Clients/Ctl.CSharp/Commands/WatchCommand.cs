@@ -124,7 +124,7 @@ internal sealed class WatchCommand : CtlCommand
         }
         catch (KvException problem)
         {
-            await Console.Error.WriteLineAsync($"Error: {problem.Message}");
+            await Console.Error.WriteLineAsync($"Error: {problem.Message}", CancellationToken.None);
             Environment.Exit((int)CtlException.CodeOf(problem));
         }
     }

@@ -35,7 +35,7 @@ internal static class GoText
                 '\r' => text.Append(@"\r"),
                 '\t' => text.Append(@"\t"),
                 '\v' => text.Append(@"\v"),
-                _ when IsPrintable(rune) => text.Append(rune.ToString()),
+                _ when IsPrintable(rune) => text.Append(rune),
                 < ' ' or 0x7f => text.Append(CultureInfo.InvariantCulture, $"\\x{rune.Value:x2}"),
                 < 0x10000 => text.Append(CultureInfo.InvariantCulture, $"\\u{rune.Value:x4}"),
                 _ => text.Append(CultureInfo.InvariantCulture, $"\\U{rune.Value:x8}"),

@@ -1,8 +1,8 @@
 using System.Net;
 using System.Net.Sockets;
 using DnsClient;
-using DnsClient.Protocol;
 using Kv.Node.Options;
+using SrvRecord = DnsClient.Protocol.SrvRecord;
 
 namespace Kv.Node.Peers.Discovery;
 

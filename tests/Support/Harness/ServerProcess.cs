@@ -85,9 +85,9 @@ internal sealed class ServerProcess : IDisposable
     /// <exception cref="InvalidOperationException">The server exited or was not ready in time.</exception>
     public async Task WhenReadyAsync()
     {
-        var exit = _process.WaitForExitAsync();
-        var first = await Task.WhenAny(_ready.Task, exit, Task.Delay(Eventually.Patience));
-        if (first != _ready.Task)
+        Task first = Task.WhenAny(_ready.Task, _process.WaitForExitAsync());
+        await first.WaitAsync(Eventually.Patience).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (!_ready.Task.IsCompleted)
         {
             throw new InvalidOperationException($"the server is not ready:\n{Log}");
         }
@@ -111,7 +111,8 @@ internal sealed class ServerProcess : IDisposable
     public async Task<int> WhenExitedAsync()
     {
         var exit = _process.WaitForExitAsync();
-        return await Task.WhenAny(exit, Task.Delay(Eventually.Patience)) == exit
+        await exit.WaitAsync(Eventually.Patience).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return exit.IsCompleted
             ? _process.ExitCode
             : throw new InvalidOperationException($"the server does not exit:\n{Log}");
     }

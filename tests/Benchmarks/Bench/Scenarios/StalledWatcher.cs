@@ -44,7 +44,7 @@ internal static class StalledWatcher
         while (!running.IsCompleted)
         {
             pending = Math.Max(pending, await node.MetricAsync("etcd_debugging_mvcc_pending_events_total"));
-            await Task.WhenAny(running, Task.Delay(500));
+            await Task.Delay(500);
         }
 
         await running;

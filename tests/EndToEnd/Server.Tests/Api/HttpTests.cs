@@ -36,7 +36,7 @@ public sealed class HttpTests(OneNode node) : IClassFixture<OneNode>, IDisposabl
     public async Task Bad_requests_get_etcds_codes(string path, string body, int status, int code)
     {
         using var answer = await _http.PostAsync(path, Json(body));
-        var error = JsonDocument.Parse(await answer.Content.ReadAsStringAsync()).RootElement;
+        var error = JsonElement.Parse(await answer.Content.ReadAsStringAsync());
         Assert.Equal(status, (int)answer.StatusCode);
         Assert.Equal(code, error.GetProperty("code").GetInt32());
         Assert.NotEmpty(error.GetProperty("message").GetString()!);
@@ -67,7 +67,7 @@ public sealed class HttpTests(OneNode node) : IClassFixture<OneNode>, IDisposabl
     {
         Assert.Equal("""{"health":"true","reason":""}""", await _http.GetStringAsync("/health"));
         Assert.Equal("ok\n", await _http.GetStringAsync("/readyz"));
-        var version = JsonDocument.Parse(await _http.GetStringAsync("/version")).RootElement;
+        var version = JsonElement.Parse(await _http.GetStringAsync("/version"));
         Assert.Matches(@"^3\.\d+\.\d+$", version.GetProperty("etcdserver").GetString());
         Assert.Matches(@"^3\.\d+\.0$", version.GetProperty("etcdcluster").GetString());
         var metrics = await _http.GetStringAsync("/metrics");
@@ -99,13 +99,13 @@ public sealed class HttpTests(OneNode node) : IClassFixture<OneNode>, IDisposabl
     private static StringContent Json(string body) => new(body, Encoding.UTF8, "application/json");
 
     private static JsonElement ParseLine(string? line) =>
-        JsonDocument.Parse(line ?? "").RootElement.GetProperty("result");
+        JsonElement.Parse(line ?? "").GetProperty("result");
 
     private async Task<JsonElement> PostAsync(string path, string body)
     {
         using var answer = await _http.PostAsync(path, Json(body));
         var text = await answer.Content.ReadAsStringAsync();
         Assert.True(answer.IsSuccessStatusCode, text);
-        return JsonDocument.Parse(text).RootElement;
+        return JsonElement.Parse(text);
     }
 }

@@ -100,7 +100,7 @@ public sealed class MemberLifecycleTests
             using var answer = await http.PostAsync(new Uri($"{asked}/v3/cluster/member/{call}"), content);
             var text = await answer.Content.ReadAsStringAsync();
             Assert.True(answer.IsSuccessStatusCode, text);
-            return System.Text.Json.JsonDocument.Parse(text).RootElement;
+            return System.Text.Json.JsonElement.Parse(text);
         }
     }
 

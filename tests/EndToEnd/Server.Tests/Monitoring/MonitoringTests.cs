@@ -88,7 +88,7 @@ public sealed class MonitoringTests : IDisposable
             async () =>
             {
                 documents = await Task.WhenAll(cluster.Nodes.Select(
-                    async node => JsonDocument.Parse(await _http.GetStringAsync($"{node.ClientUrl}/debug/vars")).RootElement));
+                    async node => JsonElement.Parse(await _http.GetStringAsync($"{node.ClientUrl}/debug/vars"))));
                 return documents.Count(IsLeader) == 1 && documents.All(d => d.GetProperty("raft.status").GetProperty("lead").GetString() != "0");
             },
             "all know one leader");
@@ -110,7 +110,7 @@ public sealed class MonitoringTests : IDisposable
         using var cluster = await TestCluster.StartAsync(1);
         var url = cluster.Nodes[0].ClientUrl;
         using var answer = await _http.PostAsync($"{url}/v3/maintenance/status", new StringContent("{}"));
-        var status = JsonDocument.Parse(await answer.Content.ReadAsStringAsync()).RootElement;
+        var status = JsonElement.Parse(await answer.Content.ReadAsStringAsync());
         Assert.NotEqual("0", status.GetProperty("dbSize").GetString());
         Assert.Equal(status.GetProperty("dbSize").GetString(), status.GetProperty("dbSizeInUse").GetString());
         var scrape = await Scrape.OfAsync(_http, url);

@@ -77,7 +77,7 @@ public sealed class V2ClusterTests
             using (response)
             {
                 var told = await response.Content.ReadAsStringAsync().WaitAsync(Eventually.Patience);
-                var ended = JsonDocument.Parse(told).RootElement;
+                var ended = JsonElement.Parse(told);
                 Assert.Equal("expire", ended.GetProperty("action").GetString());
                 Assert.Equal("/over/key", ended.GetProperty("node").GetProperty("key").GetString());
                 Assert.Equal("v", ended.GetProperty("prevNode").GetProperty("value").GetString());
@@ -191,7 +191,7 @@ public sealed class V2ClusterTests
         return answer!;
     }
 
-    private static JsonElement Parse(V2Answer answer) => JsonDocument.Parse(answer.Body).RootElement;
+    private static JsonElement Parse(V2Answer answer) => JsonElement.Parse(answer.Body);
 
     /// <summary>Reads the tree from each member after all have applied the same entries, and returns the distinct
     /// results.</summary>

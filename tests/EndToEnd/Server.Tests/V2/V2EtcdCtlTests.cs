@@ -46,7 +46,7 @@ public sealed class V2EtcdCtlTests(V2ReferencePair servers) : IClassFixture<V2Re
         // etcd 3.5 returns an internal error here; etcd 2 supported this.
         await MustAsync("updatedir", "/timed", "--ttl", "500");
         using var http = new V2Http(servers.KvUrl);
-        var node = JsonDocument.Parse((await http.GetAsync("/v2/keys/timed")).Body).RootElement.GetProperty("node");
+        var node = JsonElement.Parse((await http.GetAsync("/v2/keys/timed")).Body).GetProperty("node");
         Assert.InRange(node.GetProperty("ttl").GetInt64(), 400, 500);
         Assert.Single(node.GetProperty("nodes").EnumerateArray());
     }
@@ -86,12 +86,12 @@ public sealed class V2EtcdCtlTests(V2ReferencePair servers) : IClassFixture<V2Re
     }
 
     private static async Task<long> WatchersAsync(V2Http server) =>
-        JsonDocument.Parse((await server.GetAsync("/v2/stats/store")).Body)
-            .RootElement.GetProperty("watchers").GetInt64();
+        JsonElement.Parse((await server.GetAsync("/v2/stats/store")).Body)
+            .GetProperty("watchers").GetInt64();
 
     private static async Task<string> IdAsync(V2Http server) =>
-        JsonDocument.Parse((await server.GetAsync("/v2/members")).Body)
-            .RootElement.GetProperty("members")[0].GetProperty("id").GetString()!;
+        JsonElement.Parse((await server.GetAsync("/v2/members")).Body)
+            .GetProperty("members")[0].GetProperty("id").GetString()!;
 
     private static void Kill(Process process)
     {

@@ -89,7 +89,7 @@ internal sealed class V2Pair : IDisposable
     {
         var answer = await Etcd.GetAsync($"/v2/keys{path}");
         return answer.Status == 200
-            && JsonDocument.Parse(answer.Body).RootElement.GetProperty("node").TryGetProperty("dir", out _);
+            && JsonElement.Parse(answer.Body).GetProperty("node").TryGetProperty("dir", out _);
     }
 
     /// <exception cref="XunitException">The responses differ.</exception>

@@ -140,7 +140,7 @@ public sealed class V2WatchTests(V2ReferencePair servers) : IClassFixture<V2Refe
     {
         using var patience = new CancellationTokenSource(Patience);
         var line = await reader.ReadLineAsync(patience.Token);
-        return JsonDocument.Parse(line!).RootElement.GetProperty("node").GetProperty("value").GetString()!;
+        return JsonElement.Parse(line!).GetProperty("node").GetProperty("value").GetString()!;
     }
 
     private async Task<HttpResponseMessage> OpenAsync(string target)
@@ -154,6 +154,6 @@ public sealed class V2WatchTests(V2ReferencePair servers) : IClassFixture<V2Refe
         Eventually.Holds(async () => await WatchersAsync() == 0, "there are no watchers");
 
     private async Task<long> WatchersAsync() =>
-        JsonDocument.Parse((await _kv.GetAsync("/v2/stats/store")).Body)
-            .RootElement.GetProperty("watchers").GetInt64();
+        JsonElement.Parse((await _kv.GetAsync("/v2/stats/store")).Body)
+            .GetProperty("watchers").GetInt64();
 }

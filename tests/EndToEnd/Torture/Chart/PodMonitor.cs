@@ -21,8 +21,9 @@ internal sealed class PodMonitor(Workspace workspace) : IDisposable
     public async Task WatchAsync(Func<Task> test)
     {
         var running = Task.Run(test);
-        while (await Task.WhenAny(running, Task.Delay(Interval)) != running)
+        while (!running.IsCompleted)
         {
+            await running.WaitAsync(Interval).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             await ListAsync();
         }
 

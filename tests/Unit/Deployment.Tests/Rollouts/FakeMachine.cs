@@ -156,7 +156,7 @@ internal sealed class FakeMachine : IMachineSession, IAsyncDisposable
                 });
                 return Json(new { header, members });
             case "/v3/cluster/member/remove":
-                var id = JsonDocument.Parse(request.Body).RootElement.GetProperty("ID").ToString();
+                var id = JsonElement.Parse(request.Body).GetProperty("ID").ToString();
                 _cluster.Members.RemoveAll(m => $"{(int)m.Name[0]}" == id);
                 return Json(new { header });
             case "/v3/lease/grant":

@@ -86,7 +86,7 @@ public sealed class SnapshotApiTests(NodeFixture fixture) : IClassFixture<NodeFi
         var (status, body) = await Node.PostAsync("/v3/maintenance/snapshot", "{}");
         Assert.Equal(200, status);
         var lines = body.Split('\n', StringSplitOptions.RemoveEmptyEntries)
-            .Select(line => JsonDocument.Parse(line).RootElement.GetProperty("result")).ToArray();
+            .Select(line => JsonElement.Parse(line).GetProperty("result")).ToArray();
         byte[] data = [.. lines[..^1].SelectMany(line => line.GetProperty("blob").GetBytesFromBase64())];
         Assert.Equal(SHA256.HashData(data), lines[^1].GetProperty("blob").GetBytesFromBase64());
         Assert.Equal($"{data.Length - BlobBytes}", lines[0].GetProperty("remaining_bytes").GetString());

@@ -115,7 +115,7 @@ public sealed class WebSocketTests(NodeFixture fixture) : IClassFixture<NodeFixt
     }
 
     private static async Task<JsonElement> ResultAsync(ClientWebSocket socket) =>
-        JsonDocument.Parse(await ReceiveAsync(socket) ?? "").RootElement.GetProperty("result");
+        JsonElement.Parse(await ReceiveAsync(socket) ?? "").GetProperty("result");
 
     private async Task<ClientWebSocket> ConnectAsync(string path, params string[] protocols)
     {

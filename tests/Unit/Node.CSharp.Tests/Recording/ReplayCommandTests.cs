@@ -98,7 +98,7 @@ public sealed class ReplayCommandTests(RecordedCluster cluster) : IClassFixture<
         var (code, lines) = Run(cluster.Directory, "--json");
 
         Assert.Equal((0, text.Length), (code, lines.Length));
-        var objects = lines.Select(line => JsonDocument.Parse(line).RootElement).ToArray();
+        var objects = lines.Select(line => JsonElement.Parse(line)).ToArray();
         Assert.Equal(["file", "kind", "member", "offset", "step", "term", "text", "time"], objects[0].EnumerateObject().Select(p => p.Name).Order());
         Assert.Equal("end", objects[^1].GetProperty("kind").GetString());
         Assert.Contains(objects, line => line.GetProperty("kind").GetString() == "election");
