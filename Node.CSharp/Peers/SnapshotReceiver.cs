@@ -123,8 +123,16 @@ internal sealed class SnapshotReceiver
     private async Task WatchAsync(IncomingSnapshot transfer)
     {
         var options = _context.Options;
-        while (await Task.WhenAny(transfer.Result, Task.Delay(options.ReconnectDelayMax)) != transfer.Result)
+        Task result = transfer.Result;
+        while (true)
         {
+            await result.WaitAsync(options.ReconnectDelayMax)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (result.IsCompleted)
+            {
+                return;
+            }
+
             if (_stopping.IsCancellationRequested || (transfer.IsWaiting
                 && (transfer.SinceProgress >= options.SnapshotResumeTimeout
                     || transfer.Term < _context.Handler.Term)))

@@ -96,7 +96,8 @@ internal static class KerberosCheck
     private static async Task<CheckResult> CheckGroupAsync(string name)
     {
         var lookup = Task.Run(() => GroupLookup.FindSid(name));
-        return await Task.WhenAny(lookup, Task.Delay(LookupLimit)) == lookup && await lookup is { } sid
+        await ((Task)lookup).WaitAsync(LookupLimit).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return lookup.IsCompleted && await lookup is { } sid
             ? new(CheckGrade.Ok, What, $"the group {name} has the SID {sid}")
             : new(CheckGrade.Warning, What, GroupLookup.Explain(name));
     }

@@ -122,7 +122,7 @@ internal sealed partial class ValueReader(IThreads? threads, IValueSource? sourc
         return done;
     }
 
-    private static bool TryJoin(ref Memory<byte> first, Memory<byte> second)
+    private static bool TryJoin(ref Memory<byte> first, ReadOnlyMemory<byte> second)
     {
         if (MemoryMarshal.TryGetArray<byte>(first, out var left) && MemoryMarshal.TryGetArray<byte>(second, out var right)
             && left.Array == right.Array && left.Offset + left.Count == right.Offset)

@@ -164,7 +164,8 @@ internal sealed class EngineCluster : IAsyncDisposable
         if (leader is not null)
         {
             // A leader that is about to become a follower may wait for the next tick.
-            await Task.WhenAny(leader.Store.ReadAsync(default).AsTask(), Task.Delay(TimeSpan.FromSeconds(1)));
+            Task read = leader.Store.ReadAsync(default).AsTask();
+            await read.WaitAsync(TimeSpan.FromSeconds(1)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 

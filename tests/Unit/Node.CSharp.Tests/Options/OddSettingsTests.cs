@@ -112,7 +112,7 @@ public sealed class OddSettingsTests : IDisposable
         using var patience = new CancellationTokenSource(Patience);
         while (!running.IsCompleted && !isReady && !patience.IsCancellationRequested)
         {
-            await Task.WhenAny(running, Task.Delay(20));
+            await Task.Delay(20);
             isReady = File.Exists(log) && (await ReadAsync(log)).Contains("ready to serve", StringComparison.Ordinal);
         }
 
