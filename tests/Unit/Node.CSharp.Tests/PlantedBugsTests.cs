@@ -19,7 +19,11 @@ public sealed partial class PlantedBugsTests
 
     [Fact]
     public void The_exhaustive_checker_must_find_every_bug_in_Raft_and_its_rules() => Assert.All(
-        Bug.All.Where(bug => bug.Simulator == SimulatorKind.None || bug.Hunks.All(hunk => hunk.File.Split('/') is ["Core.FSharp", "Raft" or "Rules", _])),
+        from bug in Bug.All
+        where bug.Simulator != SimulatorKind.Secrets // The checker's members have no data keys.
+        where bug.Simulator == SimulatorKind.None
+            || bug.Hunks.All(hunk => hunk.File.Split('/') is ["Core.FSharp", "Raft" or "Rules", _])
+        select bug,
         bug => Assert.Equal(2, bug.Exhaustive.Count));
 
     [Theory]
