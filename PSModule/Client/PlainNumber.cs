@@ -10,15 +10,56 @@ internal static class PlainNumber
     /// <summary>From 2^53, a double cannot hold every integer.</summary>
     private const double ExactLimit = 9007199254740992;
 
+    /// <summary>A double reproduces every number with this many significant digits.</summary>
+    private const int DoubleDigits = 15;
+
+    /// <summary>A result with at most this many significant digits contains no rounding error.</summary>
+    private const int ShortDigits = 12;
+
+    /// <summary>The relative error of a few calculations with doubles.</summary>
+    private const decimal RoundingError = 5e-16m;
+
     private const string AllDecimalPlaces = "0.############################";
 
     private static readonly CultureInfo Culture = CultureInfo.InvariantCulture;
 
-    /// <summary>Returns the long, BigInteger or decimal with this plain spelling, or null.</summary>
+    /// <summary>Returns the long, BigInteger, double or decimal with this plain spelling, or null. A fraction
+    /// is a double if it fits, like a literal in a script: on .NET 11, 0.1d is less than 0.1.</summary>
     public static object? Parse(string text)
     {
         var number = ParseAny(text);
-        return Format(number) == text ? number : null;
+        if (Format(number) != text)
+        {
+            return null;
+        }
+
+        return number is decimal && DigitsOf(text) <= DoubleDigits ? double.Parse(text, Culture) : number;
+    }
+
+    /// <summary>Removes the rounding error from the result of a calculation with a double, so that
+    /// 100.1 - 100 is 0.1. Returns the shortest number within that error.</summary>
+    public static object? Round(object? result, double operand)
+    {
+        var text = result switch
+        {
+            double real when Math.Abs(real) < ExactLimit => real.ToString("R", Culture),
+            decimal fraction => fraction.ToString(Culture),
+            _ => "",
+        };
+        if (DigitsOf(text) <= ShortDigits)
+        {
+            return result;
+        }
+
+        var exact = decimal.Parse(text, NumberStyles.Float, Culture);
+        var error = RoundingError * Math.Max(Math.Abs(exact), (decimal)Math.Abs(operand));
+        var places = 0;
+        while (Math.Abs(Math.Round(exact, places) - exact) > error)
+        {
+            places++;
+        }
+
+        return Math.Round(exact, places);
     }
 
     /// <summary>True for a number in any spelling, such as 007 or 1.10.</summary>
@@ -32,6 +73,8 @@ internal static class PlainNumber
         double real when Math.Abs(real) < ExactLimit => FormatReal(real),
         _ => null,
     };
+
+    private static int DigitsOf(string text) => text.Split('E')[0].Replace(".", "").Trim('-', '0').Length;
 
     private static string? FormatReal(double real)
     {

@@ -52,6 +52,12 @@ Describe 'Update-KvKey' {
         @{ Before = '5'; After = '2.5'; Change = { $_ / 2 } }
         @{ Before = '1.5'; After = '2'; Change = { $_ + 0.5 } }
         @{ Before = '0.1'; After = '0.3'; Change = { $_ + 0.2 } }
+        @{ Before = '0.1'; After = '0.3'; Change = { [decimal] $_ + 0.2d } }
+        @{ Before = '100.1'; After = '0.1'; Change = { $_ - 100 } }
+        @{ Before = '19.99'; After = '21.989'; Change = { $_ * 1.1 } }
+        @{ Before = '0.3'; After = '0'; Change = { $_ - 0.1 - 0.2 } }
+        @{ Before = '0.1'; After = '1'; Change = { if ($_ -ge 0.1) { 1 } else { 0 } } }
+        @{ Before = '123456789012.5'; After = '0.000001'; Change = { 0.000001 } }
         @{ Before = '-0.5'; After = '0'; Change = { $_ + 0.5 } }
         @{ Before = '0'; After = '0'; Change = { $_ * -1.5 } }
         @{ Before = '1'; After = '0.000001'; Change = { $_ / 1000000 } }
@@ -72,7 +78,8 @@ Describe 'Update-KvKey' {
 
     It 'passes <Value> as <Type>, and does not change it, in a culture with a decimal comma' -ForEach @(
         '0', '-7', '9223372036854775807' | ForEach-Object { @{ Value = $_; Type = 'Int64' } }
-        '1.5', '-0.001', '0.1234567890123456789012345678' | ForEach-Object { @{ Value = $_; Type = 'Decimal' } }
+        '1.5', '-0.001', '9.99999999999999' | ForEach-Object { @{ Value = $_; Type = 'Double' } }
+        @{ Value = '0.1234567890123456789012345678'; Type = 'Decimal' }
         @{ Value = '-9223372036854775809'; Type = 'BigInteger' }
         '007', '1.10', '1.0', '1,5', '-0', '+1', '.5', '5.', '1e3', ' 5', '0x10', 'NaN', "0.$('1' * 30)" |
             ForEach-Object { @{ Value = $_; Type = 'String' } }
