@@ -215,9 +215,10 @@ install_previous() {
     fail "this needs the repository's history: run git fetch --unshallow"
   # That release asks for the SDK 10. A later SDK builds it, and a later runtime runs it.
   rm "$sources/global.json"
+  local -x RollForward=Major
   KV_NATIVE=0 "$sources/scripts/dev/publish-kvctl.sh" "$PWD/$folder/kvnode"
   for part in Node.CSharp:kvnode PSModule:Kv; do
-    DOTNET_ROLL_FORWARD=Major dotnet publish "$sources/${part%:*}" -c Release -o "$folder/${part#*:}" -v quiet --nologo \
+    dotnet publish "$sources/${part%:*}" -c Release -o "$folder/${part#*:}" -v quiet --nologo \
       -p:RunAnalyzers=false -p:TreatWarningsAsErrors=false
   done
   rm -rf "$sources"
