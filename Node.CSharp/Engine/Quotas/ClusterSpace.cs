@@ -29,7 +29,7 @@ internal sealed class ClusterSpace(
         }
 
         // Connections take a moment after a start, in which the leader could fill the disk.
-        _neededSince = limit.HasOtherMajority ? null : _neededSince ?? node.Clock.GetTimestamp();
+        _neededSince = limit.OthersCanCommit ? null : _neededSince ?? node.Clock.GetTimestamp();
         quota.IsNeeded = _neededSince is { } at
             && node.Clock.GetElapsedTime(at) >= node.Options.ElectionTimeout;
         quota.Cluster = limit;

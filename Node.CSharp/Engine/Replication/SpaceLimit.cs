@@ -25,8 +25,12 @@ internal sealed record SpaceLimit(StoreLimits Limits)
     /// <summary>The size at which that disk will probably be full.</summary>
     public long DiskBytes { get; private init; } = long.MaxValue;
 
-    /// <summary>True if the other voters can commit without this member.</summary>
+    /// <summary>True if the other voters have room for clients' writes without this member.</summary>
     public bool HasOtherMajority { get; private init; }
+
+    /// <summary>True if the other voters can commit without this member. A voter below its reserve still
+    /// takes the entries that free space.</summary>
+    public bool OthersCanCommit { get; private init; }
 
     /// <param name="self">This member, which may be a learner.</param>
     public static SpaceLimit Of(StoreState state, VoterRoom self, IReadOnlyList<VoterRoom> voters)
@@ -60,6 +64,7 @@ internal sealed record SpaceLimit(StoreLimits Limits)
             AdmittedBytes = Admitted(disk),
             DiskBytes = SizeAt(disk, disk.Room?.SegmentBytes ?? 0),
             HasOtherMajority = connected.Count(voter => !voter.IsSelf && !voter.IsShort) > voters.Count / 2,
+            OthersCanCommit = connected.Count(voter => !voter.IsSelf && !voter.IsSpent) > voters.Count / 2,
         };
     }
 
@@ -82,6 +87,8 @@ internal sealed record VoterRoom(string Name, StoreRoom? Room, long ReportedAtSi
     public bool IsSelf { get; init; }
 
     public bool IsShort => Room?.Spare < 0;
+
+    public bool IsSpent => IsShort && Room is { IsSpent: true };
 
     public bool LimitsCluster => Room is { IsDedicated: true, IsSpent: false };
 }

@@ -26,15 +26,29 @@ public sealed class SpaceLimitTests
     public void The_first_dedicated_disk_or_a_majority_of_disks_limits_the_store(
         string disks, string first, long admitted, bool hasOtherMajority)
     {
-        var voters = disks.Split(", ")
-            .Select((disk, place) => Parse(disk) with { IsSelf = place == 0 })
-            .ToList();
+        var voters = ParseAll(disks);
 
         var limit = SpaceLimit.Of(StoreState.CreateJoining(1, []), voters[0], voters);
 
         Assert.Equal((first, admitted), (limit.Disk!.Name, limit.AdmittedBytes));
         Assert.Equal(hasOtherMajority, limit.HasOtherMajority);
     }
+
+    [Theory]
+    [InlineData("-1 spent, 800 own, -1 own", true)]
+    [InlineData("-1 spent, 800 own, -1 spent", false)]
+    [InlineData("-1 spent, 800 own, 700 down", false)]
+    public void A_full_member_keeps_its_reserve_while_the_others_take_entries(string disks, bool canCommit)
+    {
+        var voters = ParseAll(disks);
+
+        var limit = SpaceLimit.Of(StoreState.CreateJoining(1, []), voters[0], voters);
+
+        Assert.Equal(canCommit, limit.OthersCanCommit);
+    }
+
+    private static List<VoterRoom> ParseAll(string disks) =>
+        [.. disks.Split(", ").Select((disk, place) => Parse(disk) with { IsSelf = place == 0 })];
 
     private static VoterRoom Parse(string disk)
     {
