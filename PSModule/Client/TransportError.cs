@@ -139,7 +139,9 @@ internal static class TransportError
         try
         {
             await client.ConnectAsync(uri.DnsSafeHost, uri.Port).ConfigureAwait(false);
-            using var tls = new SslStream(client.GetStream(), false, null, (_, _, _, _, _) =>
+            // .NET 11 ends the handshake at an untrusted server, before its request for a certificate. This
+            // probe sends neither data nor a certificate, so it can accept any server.
+            using var tls = new SslStream(client.GetStream(), false, HasCertificate, (_, _, _, _, _) =>
             {
                 selections++;
                 return null;
@@ -154,6 +156,10 @@ internal static class TransportError
 
         // SslStream selects a certificate before the handshake, and again if the server asks for one.
         return selections > 1;
+
+        static bool HasCertificate(
+            object sender, X509Certificate? server, X509Chain? chain, SslPolicyErrors errors) =>
+            server is not null;
     }
 
     private static Uri OtherScheme(Uri uri) => new UriBuilder(uri) { Scheme = uri.Scheme == "https" ? "http" : "https" }.Uri;
