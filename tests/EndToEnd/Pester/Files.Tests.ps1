@@ -174,7 +174,7 @@ Describe 'Import-KvKey reports with file and line' -Tag Extended {
         @{ file = 'a.yaml'; text = "c: 2`nx:`n  y: 1`na:`n`tb: 1"; why = 'line 5: *invalid tab as indentation' }
         @{ file = 'a.yaml'; text = "b: 1`na: [1, 2`nb: 3"; why = 'line 2: a bracket or quote is not closed*' }
         @{ file = 'a.yaml'; text = "a: {`n  b: 1`n  c: 2`n}"; why = "line 3: *did not find expected ','*" }
-        @{ file = 'a.yaml'; text = "a: |`n    `n  # text or comment`n"; why = 'line 3: *extra spaces in first line' }
+        @{ file = 'a.yaml'; text = "a: |`n    `n  # text or comment`n"; why = 'line 2: *a leading empty line with more spaces' }
         @{ file = 'a.yaml'; text = "a: 1`n? `n: 2"; why = 'line 2: an entry without a name' }
         @{ file = 'a.yaml'; text = "a: 1`nb: {{ .Values.b }}"; why = 'line 2: a key must be a string*' }
         @{ file = 'a.yaml'; text = "port: 80`n---`nprofile: dev"; why = 'line 3: only one YAML document is allowed*' }

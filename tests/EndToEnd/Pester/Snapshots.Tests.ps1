@@ -4,6 +4,8 @@ BeforeAll {
     . "$PSScriptRoot/common.ps1"
     $null = Connect-SpecCluster
     1..20 | ForEach-Object { Set-KvKey "b/$_" "v$_" }
+    # Other specs may have left secrets in the shared cluster.
+    $PSDefaultParameterValues = $PSDefaultParameterValues + @{ 'Restore-KvSnapshot:WithoutSecrets' = $true }
 }
 
 Describe 'A snapshot' {
