@@ -225,7 +225,7 @@ public sealed class SecretLeakTests : IDisposable
                 var keys = await Command.TryAsync(
                     Tools.KvNode, "backup", "keys", PathOf("backup"), "--prefix", "app/");
                 _output.AppendLine(keys.Output);
-                return keys.Output.Contains("app/last");
+                return keys.Output.Contains(JsonClient.Base64("app/last"));
             },
             "the backup has the last write");
         await Command.RunAsync(
