@@ -37,7 +37,7 @@ public sealed class SecretLeakTests : IDisposable
             Get-KvKeyHistory app/Module | Format-List *
             Get-KvChange app/ | Format-List *
             Watch-KvKey app/ -Prefix -FromRevision $start | Select-Object -First 5 | Format-List *
-            Set-Content app.yaml 'Color: blue'
+            Set-Content app.yaml "Color: $((Get-KvKey app/Plain).Value)"
             Sync-KvKey app.yaml app/ -Delete -OutPlan app.plan
             Export-KvKey without.jsonl -Prefix app/ -ExcludeSecrets
             Export-KvKey with.jsonl -Prefix app/ -IncludeSecrets
@@ -111,7 +111,8 @@ public sealed class SecretLeakTests : IDisposable
         Assert.DoesNotContain(_output.ToString().Split('\n'), secret.IsIn);
         Assert.True(plain.IsIn(_output.ToString()));
         var found = plain.FilesIn(_cluster.Directory).ToList();
-        string[] places = ["/wal/", "backup/", "kvctl.db", "module.db", "restored.db", "app.plan", "keys.xml"];
+        // The backup is compressed, so the search reads its content from restored.db.
+        string[] places = ["/wal/", "kvctl.db", "module.db", "restored.db", "app.plan", "keys.xml"];
         Assert.All(places, place => Assert.Contains(found, file => file.Contains(place)));
         Assert.All(["Library", "Kvctl", "Console", "Module"], AssertReadIsAudited);
     }
