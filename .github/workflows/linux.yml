@@ -25,6 +25,9 @@ jobs:
       - uses: actions/setup-dotnet@v5
         with:
           dotnet-version: 11.0.x
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 26
       - run: .ci/run
       - if: failure()
         name: Make the logs of tests that ran as root readable
@@ -67,6 +70,9 @@ jobs:
       - uses: actions/setup-dotnet@v5
         with:
           dotnet-version: 11.0.x
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 26
       - run: scripts/test.sh --${{ matrix.tier }}
       - if: failure()
         name: Make the logs of tests that ran as root readable
