@@ -333,30 +333,31 @@ public sealed class KvClient : IKvClient, IAsyncDisposable, IDisposable
     /// <summary>Runs the latest due occurrence of a scheduled task, unless another call has run it or is
     /// running the task. Call it regularly on all machines. The cluster's clock decides what is
     /// due.</summary>
-    /// <param name="work">Gets the run, and a token that is canceled when the task's lock is lost or the
-    /// caller cancels. Its exception is recorded as the run's error, and then thrown.</param>
-    /// <exception cref="ArgumentException">The name, the schedule or the time zone is invalid.</exception>
+    /// <param name="work">Gets the run, and a token that is canceled when the task's lock is lost, the time
+    /// limit is over, or the caller cancels. Its exception is recorded, and then thrown.</param>
+    /// <exception cref="ArgumentException">The name or an option is invalid.</exception>
     /// <exception cref="KvLockLostException">The run was interrupted, or its result could not be
     /// recorded.</exception>
+    /// <exception cref="KvException">The run has exceeded its time limit.</exception>
     public async Task<KvTaskResult> RunTaskAsync(
         string name, KvTaskOptions options, Func<KvTaskRun, CancellationToken, Task> work,
         CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(options);
-        ArgumentNullException.ThrowIfNull(work);
-        var start = await TaskStart.TryAsync(Core, options.ToCall(name), _lockSeconds, cancellationToken)
-            .ConfigureAwait(false);
-        if (start.Turn is { Claim: var claim } turn)
-        {
-            // Unlike the core's token, that of a lease is also canceled while the thread pool is blocked.
-            var lost = KvLease.Of(claim.Keeper!, Core.Options.Timeout).Lost;
-            using var stop = CancellationTokenSource.CreateLinkedTokenSource(lost, cancellationToken);
-            var isHeld = KvCondition.CreatedAt(claim.Row.Key, claim.Row.CreateRevision);
-            var run = new KvTaskRun(name, turn.Run.Occurrence, turn.Run.Attempt, isHeld);
-            await turn.RunAsync(_ => work(run, stop.Token), cancellationToken).ConfigureAwait(false);
-        }
+        return await CallTaskAsync(options.ToCall(name), work, cancellationToken).ConfigureAwait(false);
+    }
 
-        return new(start);
+    /// <summary>Like <see cref="RunTaskAsync"/>, but runs the latest occurrence even if it is old, late or
+    /// done.</summary>
+    /// <exception cref="KvException">The task is running or suspended, or the run has exceeded its time
+    /// limit.</exception>
+    public async Task<KvTaskResult> RunTaskNowAsync(
+        string name, KvTaskOptions options, Func<KvTaskRun, CancellationToken, Task> work,
+        CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(options);
+        var asked = options.ToCall(name) with { RunsNow = true };
+        return await CallTaskAsync(asked, work, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Closes the connections. Remaining leases and locks are lost but not released, since their holders may still run: they
@@ -380,6 +381,38 @@ public sealed class KvClient : IKvClient, IAsyncDisposable, IDisposable
         var found = await new SecretClient(Core, CancellationToken.None)
             .FindAsync([.. entries.Select(entry => entry.Row.Key)]).ConfigureAwait(false);
         return found.ConvertAll(secret => new KvSecret(secret));
+    }
+
+    private async Task<KvTaskResult> CallTaskAsync(
+        TaskCall asked, Func<KvTaskRun, CancellationToken, Task> work, CancellationToken caller)
+    {
+        ArgumentNullException.ThrowIfNull(work);
+        var start = await TaskStart.TryAsync(Core, asked, _lockSeconds, caller).ConfigureAwait(false);
+        if (start.Turn is not { Claim: var claim } turn)
+        {
+            return new(start);
+        }
+
+        // Unlike the core's token, that of a lease is also canceled while the thread pool is blocked.
+        var lost = KvLease.Of(claim.Keeper!, Core.Options.Timeout).Lost;
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(lost, turn.Ended, caller);
+        var isHeld = KvCondition.CreatedAt(claim.Row.Key, claim.Row.CreateRevision);
+        var run = new KvTaskRun(asked.Name, turn.Run.Occurrence, turn.Run.Attempt, isHeld);
+        await turn.RunAsync(_ => WorkAsync(), caller).ConfigureAwait(false);
+        return new(start);
+
+        async Task WorkAsync()
+        {
+            try
+            {
+                await work(run, stop.Token).ConfigureAwait(false);
+            }
+            catch (Exception problem)
+            {
+                turn.Output.AddLine($"{problem}");
+                throw;
+            }
+        }
     }
 
     private static long OwnedLife(TimeSpan timeToLive) =>

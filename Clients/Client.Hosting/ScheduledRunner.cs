@@ -75,9 +75,21 @@ internal sealed class ScheduledRunner<TTask>(
             var scope = services.CreateAsyncScope();
             await using (scope.ConfigureAwait(false))
             {
-                await scope.ServiceProvider.GetRequiredService<TTask>().RunAsync(run, stop)
-                    .ConfigureAwait(false);
+                await Create(scope.ServiceProvider).RunAsync(run, stop).ConfigureAwait(false);
             }
+        }
+    }
+
+    /// <summary>Another instance may have the settings or services that this one lacks.</summary>
+    private static TTask Create(IServiceProvider scope)
+    {
+        try
+        {
+            return scope.GetRequiredService<TTask>();
+        }
+        catch (Exception problem)
+        {
+            throw new TaskNotStartedException(problem.Message, problem);
         }
     }
 

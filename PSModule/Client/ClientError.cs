@@ -57,6 +57,8 @@ internal static class ClientError
                 new KvNotFoundException(KvErrorId.TaskNotFound, message),
             FailureKind.TaskRefused =>
                 new KvValueException(KvErrorId.TaskRefused, ErrorCategory.InvalidOperation, message),
+            FailureKind.TaskFailed =>
+                new KvValueException(KvErrorId.TaskFailed, ErrorCategory.OperationStopped, message),
             FailureKind.Closed => new KvConnectionException(
                 KvErrorId.NotConnected, ErrorCategory.ConnectionError, Sentence(message))
             {

@@ -1,12 +1,17 @@
 using Kv.PowerShell.Client;
-using Parser = System.Func<string, string,
-    (string Zone, System.Func<System.DateTime, System.DateTime?> After)>;
 
 namespace Kv.Client.Core;
 
 /// <summary>Leads the client core to the class of the same name in Kv.Formats.dll.</summary>
 internal static class CronLibrary
 {
-    public static Parser Parse => field ??= (Parser)PrivateLibraries.Find(typeof(CronLibrary).FullName)
-        .GetMethod(nameof(Parse))!.CreateDelegate(typeof(Parser));
+    public static Func<string, Func<DateTime, DateTime?>> Parse =>
+        field ??= Find<Func<DateTime, DateTime?>>(nameof(Parse));
+
+    public static Func<string, (string Name, TimeZoneInfo Rules)> FindZone =>
+        field ??= Find<(string, TimeZoneInfo)>(nameof(FindZone));
+
+    private static Func<string, T> Find<T>(string method) =>
+        (Func<string, T>)PrivateLibraries.Find(typeof(CronLibrary).FullName)
+            .GetMethod(method)!.CreateDelegate(typeof(Func<string, T>));
 }

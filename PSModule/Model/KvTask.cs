@@ -15,7 +15,7 @@ public enum KvTaskState
     /// <summary>An occurrence has waited for longer than the grace period, but can still run.</summary>
     Overdue = TaskState.Overdue,
 
-    /// <summary>An occurrence did not start before the next one was due.</summary>
+    /// <summary>An occurrence did not start in time.</summary>
     Missed = TaskState.Missed,
 
     /// <summary>The last run has failed.</summary>
@@ -26,6 +26,12 @@ public enum KvTaskState
 
     /// <summary>This machine cannot evaluate the record or its schedule.</summary>
     Unknown = TaskState.Unknown,
+
+    /// <summary>The task has never run, and no occurrence is due.</summary>
+    Scheduled = TaskState.Scheduled,
+
+    /// <summary>No machine starts the task until it is resumed.</summary>
+    Suspended = TaskState.Suspended,
 }
 
 /// <summary>A scheduled task. Its times are local.</summary>
@@ -41,10 +47,11 @@ public sealed class KvTask : KvClusterItem
     /// <summary>The state at the time of the request.</summary>
     public KvTaskState State => (KvTaskState)_report.State;
 
-    /// <summary>True if the state is Succeeded, Running or Due.</summary>
+    /// <summary>True if the state is Scheduled, Due, Running, Succeeded or Suspended.</summary>
     public bool IsHealthy => _report.IsHealthy;
 
-    /// <summary>The cron expression with which the task was called last.</summary>
+    /// <summary>The cron expression with which the task was called last. Several are separated by
+    /// semicolons.</summary>
     public string? Schedule => _report.Schedule?.Cron;
 
     /// <summary>The time zone of the schedule.</summary>
@@ -61,6 +68,9 @@ public sealed class KvTask : KvClusterItem
 
     /// <summary>The occurrence that runs next. It is in the past if it waits for a call.</summary>
     public DateTime? NextRun => _report.Next?.ToLocalTime();
+
+    /// <summary>The user and machine that have suspended the task; null if it is not suspended.</summary>
+    public string? SuspendedBy => _report.Suspension?.Author;
 
     /// <summary>Explains the state, and names differing schedules.</summary>
     public string Detail => _report.Detail;

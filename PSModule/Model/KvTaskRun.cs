@@ -15,8 +15,11 @@ public enum KvTaskOutcome
     /// <summary>The script was stopped, or its machine died or lost the task's lock.</summary>
     Interrupted = TaskOutcome.Interrupted,
 
-    /// <summary>The occurrence did not start before the next one was due.</summary>
+    /// <summary>The occurrence did not start in time.</summary>
     Missed = TaskOutcome.Missed,
+
+    /// <summary>The machine could not start the script, and has given the attempt back.</summary>
+    NotStarted = TaskOutcome.NotStarted,
 }
 
 /// <summary>One attempt at an occurrence of a scheduled task, or a missed occurrence. Its times are
@@ -33,7 +36,7 @@ public sealed class KvTaskRun : KvClusterItem
     /// <summary>The scheduled time.</summary>
     public DateTime Occurrence => _run.Occurrence.ToLocalTime();
 
-    /// <summary>Counts from 1; 0 for a missed occurrence.</summary>
+    /// <summary>Counts from 1; 0 if nothing has run.</summary>
     public int Attempt => _run.Attempt;
 
     /// <summary>How the run has ended.</summary>

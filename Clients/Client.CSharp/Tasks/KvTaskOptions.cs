@@ -5,7 +5,14 @@ namespace Kv.Client;
 /// second.</param>
 public sealed class KvTaskOptions(string schedule)
 {
-    /// <summary>The cron expression.</summary>
+    /// <summary>Creates the options of a task that is due at the times of several cron
+    /// expressions.</summary>
+    public KvTaskOptions(string schedule, params IEnumerable<string> otherSchedules)
+        : this(string.Join(TaskSchedule.Separator, otherSchedules.Prepend(schedule)))
+    {
+    }
+
+    /// <summary>The cron expression. Several are separated by semicolons.</summary>
     public string Schedule { get; } = schedule ?? throw new ArgumentNullException(nameof(schedule));
 
     /// <summary>The IANA or Windows name of the schedule's time zone. The default is UTC.</summary>
@@ -26,13 +33,26 @@ public sealed class KvTaskOptions(string schedule)
                 nameof(MaxAttempts), value, $"MaxAttempts must be between 1 and {TaskCall.AttemptsMax}");
     } = 1;
 
-    /// <exception cref="ArgumentException">The name, the schedule or the time zone is invalid.</exception>
+    /// <summary>How late an occurrence may start, up to 21 days. A later one is missed. By default, it may
+    /// start until the next one is due.</summary>
+    public TimeSpan? StartWithin { get; init; }
+
+    /// <summary>How long a run may take, up to 21 days. The token of a longer run is canceled, and the run
+    /// has failed. By default, there is no limit.</summary>
+    public TimeSpan? TimeLimit { get; init; }
+
+    /// <exception cref="ArgumentException">The name or an option is invalid.</exception>
     internal TaskCall ToCall(string name)
     {
         ArgumentNullException.ThrowIfNull(name);
         try
         {
-            return new(TaskKeys.Check(name), new(Schedule, TimeZone), MaxAttempts, LockNote.OfProcess(null));
+            var schedule = TaskSchedule.Of(Schedule, TimeZone);
+            return new(TaskKeys.Check(name), schedule, MaxAttempts, LockNote.OfProcess(null))
+            {
+                StartWithin = StartWithin,
+                TimeLimit = TimeLimit,
+            };
         }
         catch (FormatException problem)
         {

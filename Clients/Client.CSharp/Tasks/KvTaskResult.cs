@@ -14,6 +14,15 @@ public enum KvTaskStatus
 
     /// <summary>All attempts at the occurrence have failed or were interrupted.</summary>
     NoAttemptsLeft = TaskVerdict.NoAttemptsLeft,
+
+    /// <summary>The task or its schedule is new, and its first occurrence is not due yet.</summary>
+    NotDue = TaskVerdict.NotDue,
+
+    /// <summary>The time within which the occurrence had to start is over.</summary>
+    TooLate = TaskVerdict.TooLate,
+
+    /// <summary>An administrator has suspended the task.</summary>
+    Suspended = TaskVerdict.Suspended,
 }
 
 /// <summary>The result of <see cref="KvClient.RunTaskAsync"/>.</summary>

@@ -119,7 +119,7 @@ internal sealed class Connection : IDisposable
                 + "KvChangeOptions or KvTransaction.",
                 code),
             FailureKind.LimitConflict or FailureKind.KeyNotFound or FailureKind.TaskRefused
-                or FailureKind.Invalid =>
+                or FailureKind.TaskFailed or FailureKind.Invalid =>
                 new(KeyText.Printable(message), code),
             FailureKind.WrongCluster => new(
                 $"the profile is for cluster {Core.Cluster.ProfileId:x}, but {message}. A profile follows "

@@ -58,6 +58,9 @@ internal enum FailureKind
     /// <summary>The state of a task, or the lack of the cluster's time, does not allow the call.</summary>
     TaskRefused,
 
+    /// <summary>A run has exceeded its time limit, or this machine could not start it.</summary>
+    TaskFailed,
+
     /// <summary>The client was disposed.</summary>
     Closed,
 }

@@ -131,6 +131,6 @@ internal sealed partial class ChangePlanner
 
         public string NewName { get; } = KvText.Decode(To);
 
-        public bool IsOwn => OwnKeys.Contains(Source) || TaskKeys.IsRecord(To);
+        public bool IsOwn => OwnKeys.Contains(Source) || TaskKeys.IsOwn(To);
     }
 }

@@ -7,7 +7,7 @@ namespace Kv.Client.Core;
 internal static class OwnKeys
 {
     /// <param name="row">A key with its value, which can be the only sign of a claim.</param>
-    public static bool Contains(KeyValue row) => LockQueue.IsClaim(row) || TaskKeys.IsRecord(row.Key);
+    public static bool Contains(KeyValue row) => LockQueue.IsClaim(row) || TaskKeys.IsOwn(row.Key);
 
     /// <summary>The event of a deletion has neither the value nor the lease.</summary>
     public static bool Contains(WatchEvent change) =>

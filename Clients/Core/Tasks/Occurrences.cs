@@ -1,38 +1,61 @@
 namespace Kv.Client.Core;
 
 /// <summary>Decides which occurrences of a schedule a task still owes, and which it has missed.</summary>
-internal static class Occurrences
+internal sealed class Occurrences(TaskRecord record, ScheduleNote note, TaskSchedule schedule)
 {
     /// <summary>A long outage must not push the real runs out of the record.</summary>
     public const int MissedMax = 10;
 
-    /// <summary>Returns the first occurrence that no run has dealt with; null for a new task.</summary>
+    /// <summary>The first occurrence that no run has dealt with; null if the task has never run.</summary>
     /// <remarks>If the schedule changes from 01:00 to 02:00, tonight's run at 01:00 must count for 02:00. So
     /// a run also counts for the nearest occurrence of another schedule, unless its own schedule would have
     /// run again by then.</remarks>
-    public static DateTime? FirstOpen(TaskRecord record, TaskSchedule schedule)
-    {
-        if (record.Newest is not { } run)
-        {
-            return null;
-        }
+    public DateTime? AfterRuns { get; } = FindAfterRuns(record.Newest, schedule);
 
-        var (earlier, later) = (schedule.DueAt(run.Occurrence), schedule.After(run.Occurrence));
-        var isCovered = later < run.Next && later - run.Occurrence <= run.Occurrence - earlier;
-        return isCovered ? schedule.After(later) : later;
+    /// <summary>The first occurrence that may run, or that counts as missed.</summary>
+    public DateTime FirstOpen
+    {
+        get
+        {
+            if (AfterRuns > note.Since)
+            {
+                return AfterRuns.Value;
+            }
+
+            var due = schedule.DueAt(note.Since);
+            var first = note.Excludes(due) ? schedule.After(due) : due;
+            return TaskTimes.Later(first, AfterRuns ?? first);
+        }
     }
 
-    /// <summary>Returns the open occurrences before a time, oldest first. If there are too many, the first
-    /// one stands for the earlier ones.</summary>
-    public static TaskRun[] Missed(TaskRecord record, TaskSchedule schedule, DateTime before)
+    /// <summary>Returns the occurrence that runs next. It is in the past if it waits for a call.</summary>
+    public DateTime Next(DateTime now)
     {
-        var note = Array.Find(record.Schedules, one => one.Describes(schedule));
-        if (note is null || FirstOpen(record, schedule) is not { } open)
+        var open = FirstOpen;
+        if (open > now)
+        {
+            return open;
+        }
+
+        var due = schedule.DueAt(now);
+        return note.IsLate(due, now) ? schedule.After(due) : due;
+    }
+
+    /// <summary>Returns the open occurrences before a time that the record does not list yet, oldest first.
+    /// If there are too many, the first one stands for the earlier ones.</summary>
+    public TaskRun[] Missed(DateTime before)
+    {
+        var first = FirstOpen;
+        if (record.LastMissed is { } listed && listed.Occurrence >= first)
+        {
+            first = schedule.After(listed.Occurrence);
+        }
+
+        if (first >= before || record.Suspension is not null)
         {
             return [];
         }
 
-        var first = open > note.First ? open : note.First;
         List<TaskRun> missed = [];
         var time = schedule.Before(before);
         for (; time >= first && missed.Count < MissedMax; time = schedule.Before(time))
@@ -47,5 +70,17 @@ internal static class Occurrences
         }
 
         return [.. missed];
+    }
+
+    private static DateTime? FindAfterRuns(TaskRun? newest, TaskSchedule schedule)
+    {
+        if (newest is not { Occurrence: var ran })
+        {
+            return null;
+        }
+
+        var later = schedule.After(ran);
+        var isCovered = later < newest.Next && later - ran <= ran - schedule.DueAt(ran);
+        return isCovered ? schedule.After(later) : later;
     }
 }

@@ -11,25 +11,37 @@ internal static class ScheduleNotes
 
     /// <summary>Returns whether a call that runs nothing must still record its schedule. Most calls need no
     /// write, even while machines disagree.</summary>
-    public static bool IsOutdated(ScheduleNote[] notes, TaskSchedule schedule, DateTime now)
+    public static bool IsOutdated(ScheduleNote[] notes, TaskCall call, DateTime now)
     {
-        var at = Array.FindIndex(notes, note => note.Describes(schedule));
-        if (at < 0)
+        if (Find(notes, call.Schedule, now) is not { } note)
         {
             return true;
         }
 
-        var interval = at == 0 ? TimeSpan.FromHours(1) : TimeSpan.FromMinutes(1);
-        return notes.Length > 1 && now - notes[at].Seen >= interval;
+        var age = now - note.Seen;
+        if (note != notes[0] || note.StartWithin != call.StartWithin)
+        {
+            return age >= TimeSpan.FromMinutes(1);
+        }
+
+        return notes.Length > 1 && age >= TimeSpan.FromHours(1);
     }
+
+    /// <summary>Returns null for a schedule that is new, or that returns after a long time.</summary>
+    public static ScheduleNote? Find(ScheduleNote[] notes, TaskSchedule schedule, DateTime now) =>
+        notes.Take(1).Concat(Recent(notes, now)).FirstOrDefault(note => note.Describes(schedule));
 
     /// <summary>Puts the caller's schedule first, and drops those that are no longer in use.</summary>
     public static ScheduleNote[] With(ScheduleNote[] notes, TaskCall call, DateTime now)
     {
         var schedule = call.Schedule;
-        var first = Array.Find(notes, note => note.Describes(schedule))?.First ?? schedule.DueAt(now);
+        var since = Find(notes, schedule, now)?.Since ?? now;
+        var own = new ScheduleNote(schedule.Cron, schedule.Zone, call.Machine, since, now)
+        {
+            StartWithin = call.StartWithin,
+        };
         var others = Recent(notes, now).Where(note => !note.Describes(schedule)).Take(CountMax - 1);
-        return [new(schedule.Cron, schedule.Zone, call.Machine, first, now), .. others];
+        return [own, .. others];
     }
 
     public static IEnumerable<ScheduleNote> Recent(IEnumerable<ScheduleNote> notes, DateTime now) =>

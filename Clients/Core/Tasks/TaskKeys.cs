@@ -3,13 +3,19 @@ using Kv.Client.Core.Messages;
 
 namespace Kv.Client.Core;
 
-/// <summary>Where tasks are stored. The prefix <c>kv-tasks/NAME/</c> has the task's record and, during a run,
-/// the claim on the lock <c>kv-tasks/NAME</c>.</summary>
+/// <summary>Where tasks are stored. The prefix <c>kv-tasks/NAME/</c> has the task's record, the pages with
+/// its earlier runs, the output of its latest failure and, during a run, the claim on the lock
+/// <c>kv-tasks/NAME</c>.</summary>
 internal static class TaskKeys
 {
     public const string Root = "kv-tasks/";
 
+    /// <summary>The maximum number of keys that Kv stores for one task.</summary>
+    public const int CountMax = 10;
+
     private const string RecordName = "/record";
+    private const string OutputName = "/output";
+    private const string PagesName = "/runs/";
     private const int NameLengthMax = 100;
 
     /// <summary>The range with the keys of all tasks.</summary>
@@ -23,8 +29,20 @@ internal static class TaskKeys
 
     public static byte[] Record(string name) => Encoding.UTF8.GetBytes(Root + name + RecordName);
 
-    public static bool IsRecord(byte[] key) =>
-        All.Contains(key) && NameOf(key) is { } name && key.SequenceEqual(Record(name));
+    public static byte[] Output(string name) => Encoding.UTF8.GetBytes(Root + name + OutputName);
+
+    public static byte[] Page(string name, long number) =>
+        Encoding.UTF8.GetBytes(FormattableString.Invariant($"{Root}{name}{PagesName}{number}"));
+
+    public static bool IsRecord(byte[] key) => PartOf(key) == RecordName;
+
+    public static bool IsOutput(byte[] key) => PartOf(key) == OutputName;
+
+    public static bool IsPage(byte[] key) => IsPage(PartOf(key));
+
+    /// <summary>Returns whether a key is a record, a page or an output.</summary>
+    public static bool IsOwn(byte[] key) =>
+        PartOf(key) is { } part && (part is RecordName or OutputName || IsPage(part));
 
     public static byte[] Claim(string name, long lease) => Encoding.UTF8.GetBytes($"{Root}{name}/{lease:x}");
 
@@ -43,6 +61,15 @@ internal static class TaskKeys
         && parts[0] + "/" == Root && IsName(parts[1])
             ? parts[1]
             : null;
+
+    /// <summary>Returns the rest of a key after the name of its task; null for a key of no task.</summary>
+    private static string? PartOf(byte[] key) => All.Contains(key) && NameOf(key) is { } name
+        ? Encoding.UTF8.GetString(key).Substring(Root.Length + name.Length)
+        : null;
+
+    private static bool IsPage(string? part) => part?.Length > PagesName.Length
+        && part.StartsWith(PagesName, StringComparison.Ordinal)
+        && part.Skip(PagesName.Length).All(digit => digit is >= '0' and <= '9');
 
     /// <summary>With a slash, the prefix and the lock of one task could contain those of another.</summary>
     private static bool IsName(string name) => name.Length is > 0 and <= NameLengthMax

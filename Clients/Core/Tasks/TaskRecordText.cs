@@ -4,12 +4,18 @@ using System.Text;
 namespace Kv.Client.Core;
 
 /// <summary>The stored form of a <see cref="TaskRecord"/>: a line for each schedule, run and request, such as
-/// <c>run; at=1767229200000; outcome=Missed</c>. Times are milliseconds since 1970.</summary>
+/// <c>run; n=7; at=1767229200000; outcome=Missed</c>. Times are milliseconds since 1970.</summary>
+/// <remarks>The key <c>record</c> has only the decisive runs. Pages of ten have all runs but the last, which
+/// alone can still change. So a new run rewrites only the record and one page.</remarks>
 internal static class TaskRecordText
 {
     /// <summary>A release that changes the meaning of a record must change this line.</summary>
-    private const string Mark = "kv-task 1";
+    private const string Mark = "kv-task 2";
 
+    /// <summary>The record of 0.7.0 has all runs, without numbers.</summary>
+    private const string FirstMark = "kv-task 1";
+
+    private const int RunsPerPage = 10;
     private const string Separator = "; ";
     private const int TextLengthMax = 200;
 
@@ -25,58 +31,51 @@ internal static class TaskRecordText
         return text.Remove(end) + "...";
     }
 
+    public static long PageOf(TaskRun run) => run.Number / RunsPerPage;
+
+    /// <summary>Returns the value of the key <c>record</c>.</summary>
     public static byte[] Write(TaskRecord record)
     {
-        var text = new StringBuilder(Mark);
-        foreach (var note in record.Schedules)
+        List<string> lines = [.. record.Schedules.Select(LineOf)];
+        lines.AddRange(record.Decisive.Select(run => LineOf("run", run)));
+        lines.AddRange(record.Requests.Select(occurrence => Line("request", ("at", occurrence))));
+        if (record.GivenBack is { } givenBack)
         {
-            Line("schedule", ("cron", note.Cron), ("zone", note.Zone), ("machine", note.Machine),
-                ("first", note.First), ("seen", note.Seen));
+            lines.Add(LineOf("given-back", givenBack));
         }
 
-        foreach (var run in record.Runs)
+        if (record.Suspension is (var time, var author, var comment))
         {
-            Line("run", ("at", run.Occurrence), ("outcome", run.Outcome), ("attempt", run.Attempt),
-                ("next", run.Next), ("machine", run.Machine), ("start", run.Start), ("end", run.End),
-                ("lease", run.Lease), ("error", run.Error));
+            lines.Add(Line("suspension", ("at", time), ("author", author), ("comment", comment)));
         }
 
-        foreach (var occurrence in record.Requests)
-        {
-            Line("request", ("at", occurrence));
-        }
-
-        return Encoding.UTF8.GetBytes(text.ToString());
-
-        void Line(string kind, params (string Name, object? Value)[] fields)
-        {
-            text.Append('\n').Append(kind);
-            foreach (var (name, value) in fields.Where(field => field.Value is not (null or 0 or 0L)))
-            {
-                var plain = value is DateTime time ? TaskTimes.ToMilliseconds(time) : value;
-                var escaped = Convert.ToString(plain, CultureInfo.InvariantCulture)!
-                    .Replace("%", "%25").Replace(";", "%3B").Replace("\n", "%0A");
-                text.Append(Separator).Append(name).Append('=').Append(escaped);
-            }
-        }
+        return Join(lines);
     }
 
-    /// <summary>Returns null for any other value. Ignores unknown lines and fields.</summary>
-    public static TaskRecord? Parse(byte[] value)
-    {
-        var lines = Encoding.UTF8.GetString(value).Split('\n');
-        if (lines[0] != Mark)
-        {
-            return null;
-        }
+    public static IEnumerable<(long Number, byte[] Value)> WritePages(TaskRecord record) => record.Runs
+        .Take(record.Runs.Length - 1)
+        .GroupBy(PageOf)
+        .Select(page => (page.Key, Join(page.Select(run => LineOf("run", run)))));
 
+    /// <summary>Returns null for any other value. Ignores unknown lines and fields.</summary>
+    /// <param name="pages">Without the pages, the result has only the decisive runs.</param>
+    public static TaskRecord? Parse(byte[] value, params IEnumerable<byte[]> pages)
+    {
         try
         {
-            var kinds = lines.Skip(1).Select(line => new Fields(line)).ToLookup(line => line.Kind);
+            var kinds = Split(value);
+            var runs = kinds["run"].Concat(pages.SelectMany(page => Split(page)["run"]))
+                .Select((line, index) => ReadRun(line, index + 1))
+                .GroupBy(run => run.Number, (_, copies) => copies.First())
+                .OrderBy(run => run.Number);
             var record = new TaskRecord(
                 [.. kinds["schedule"].Select(ReadSchedule)],
-                [.. kinds["run"].Select(ReadRun)],
-                [.. kinds["request"].Select(line => line.Time("at"))]);
+                [.. runs],
+                [.. kinds["request"].Select(line => line.Time("at"))])
+            {
+                GivenBack = kinds["given-back"].Select(ReadRun).FirstOrDefault(),
+                Suspension = kinds["suspension"].Select(ReadSuspension).FirstOrDefault(),
+            };
             return record.Schedules.Length > 0 ? record : null;
         }
         catch (Exception problem) when (problem is FormatException or OverflowException or ArgumentException)
@@ -85,19 +84,61 @@ internal static class TaskRecordText
         }
     }
 
-    private static ScheduleNote ReadSchedule(Fields line) => new(
-        line.Text("cron"), line.Text("zone"), line.Text("machine"), line.Time("first"), line.Time("seen"));
+    private static byte[] Join(IEnumerable<string> lines) =>
+        Encoding.UTF8.GetBytes(string.Join("\n", lines.Prepend(Mark)));
 
-    private static TaskRun ReadRun(Fields line) => new(line.Time("at"), ReadOutcome(line.Text("outcome")))
+    private static ILookup<string, Fields> Split(byte[] value)
     {
-        Attempt = checked((int)line.Number("attempt")),
-        Next = line.FindTime("next"),
-        Machine = line.Find("machine"),
-        Start = line.FindTime("start"),
-        End = line.FindTime("end"),
-        Lease = line.Number("lease"),
-        Error = line.Find("error"),
+        var lines = Encoding.UTF8.GetString(value).Split('\n');
+        return lines[0] is Mark or FirstMark
+            ? lines.Skip(1).Select(line => new Fields(line)).ToLookup(line => line.Kind)
+            : throw new FormatException("The value is not the record of a task.");
+    }
+
+    private static string LineOf(ScheduleNote note) => Line(
+        "schedule", ("cron", note.Cron), ("zone", note.Zone), ("machine", note.Machine),
+        ("first", note.Since), ("seen", note.Seen), ("within", (long?)note.StartWithin?.TotalMilliseconds));
+
+    private static string LineOf(string kind, TaskRun run) => Line(
+        kind, ("n", run.Number), ("at", run.Occurrence), ("outcome", run.Outcome), ("attempt", run.Attempt),
+        ("next", run.Next), ("machine", run.Machine), ("start", run.Start), ("end", run.End),
+        ("lease", run.Lease), ("error", run.Error));
+
+    private static string Line(string kind, params (string Name, object? Value)[] fields)
+    {
+        var text = new StringBuilder(kind);
+        foreach (var (name, value) in fields.Where(field => field.Value is not (null or 0 or 0L)))
+        {
+            var plain = value is DateTime time ? TaskTimes.ToMilliseconds(time) : value;
+            var escaped = Convert.ToString(plain, CultureInfo.InvariantCulture)!
+                .Replace("%", "%25").Replace(";", "%3B").Replace("\n", "%0A");
+            text.Append(Separator).Append(name).Append('=').Append(escaped);
+        }
+
+        return text.ToString();
+    }
+
+    private static ScheduleNote ReadSchedule(Fields line) => new(
+        line.Text("cron"), line.Text("zone"), line.Text("machine"), line.Time("first"), line.Time("seen"))
+    {
+        StartWithin = line.Number("within") is > 0 and var time ? TimeSpan.FromMilliseconds(time) : null,
     };
+
+    private static TaskSuspension ReadSuspension(Fields line) =>
+        new(line.Time("at"), line.Text("author"), line.Find("comment"));
+
+    private static TaskRun ReadRun(Fields line, int position) =>
+        new(line.Time("at"), ReadOutcome(line.Text("outcome")))
+        {
+            Number = line.Find("n") is null ? position : line.Number("n"),
+            Attempt = checked((int)line.Number("attempt")),
+            Next = line.FindTime("next"),
+            Machine = line.Find("machine"),
+            Start = line.FindTime("start"),
+            End = line.FindTime("end"),
+            Lease = line.Number("lease"),
+            Error = line.Find("error"),
+        };
 
     private static TaskOutcome ReadOutcome(string text) =>
         Enum.TryParse<TaskOutcome>(text, out var outcome) && char.IsLetter(text[0])

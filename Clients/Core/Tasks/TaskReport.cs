@@ -16,6 +16,10 @@ internal enum TaskState
 
     /// <summary>The reader cannot evaluate the record or its schedule.</summary>
     Unknown,
+
+    /// <summary>The task has never run, and no occurrence is due.</summary>
+    Scheduled,
+    Suspended,
 }
 
 /// <summary>What all readers show about a task. They compute it from the record and the cluster's time, so it
@@ -30,15 +34,20 @@ internal sealed record TaskReport(string Name, TaskState State, string Detail)
     /// <summary>The schedules of the machines that disagree.</summary>
     public ScheduleNote[] OtherSchedules { get; init; } = [];
 
-    /// <summary>Oldest first, including the missed occurrences.</summary>
+    /// <summary>Oldest first, including the missed occurrences and the latest attempt that was given back.
+    /// A listing has only some of them.</summary>
     public TaskRun[] Runs { get; init; } = [];
 
     public TaskRun? Last { get; init; }
 
-    /// <summary>The occurrence that runs next. It is in the past if it waits for a call.</summary>
+    /// <summary>The occurrence that runs next. It is in the past if it waits for a call, and null while the
+    /// task is suspended.</summary>
     public DateTime? Next { get; init; }
 
-    public bool IsHealthy => State is TaskState.Succeeded or TaskState.Running or TaskState.Due;
+    public TaskSuspension? Suspension { get; init; }
+
+    public bool IsHealthy => State is TaskState.Succeeded or TaskState.Running or TaskState.Due
+        or TaskState.Scheduled or TaskState.Suspended;
 
     /// <param name="grace">How long an occurrence may wait for a call before it is overdue.</param>
     public static TaskReport Of(StoredTask task, DateTime now, TimeSpan grace)
@@ -53,81 +62,107 @@ internal sealed record TaskReport(string Name, TaskState State, string Detail)
         {
             Schedule = record.Schedules[0],
             OtherSchedules = [.. ScheduleNotes.Recent(record.Schedules.Skip(1), now)],
-            Runs = record.Runs,
+            Runs = WithGivenBack(record.Runs, record.GivenBack),
             Last = record.Last,
+            Suspension = record.Suspension,
         };
-        TaskSchedule schedule;
+        Occurrences occurrences;
         try
         {
-            schedule = report.Schedule.Parse();
+            occurrences = new(record, report.Schedule, report.Schedule.Parse());
         }
         catch (FormatException problem)
         {
             return report with { Detail = problem.Message };
         }
 
-        var due = schedule.DueAt(now);
-        var open = Occurrences.FirstOpen(record, schedule) ?? due;
-        var next = open > due ? open : due;
-        var missed = Occurrences.Missed(record, schedule, due);
-        var reported = missed.LastOrDefault() ?? RecentlyMissed(record, now - grace);
-        var (state, reason) = Judge(record, reported, next, now - next, grace);
-        var remarks = report.Remarks(task).Prepend(reason).OfType<string>();
+        var next = occurrences.Next(now);
+        var missed = occurrences.Missed(next);
+        var findings = Judge(record, missed.LastOrDefault(), next, now, grace).ToList();
+        var remarks = findings.Select(finding => finding.Reason).Concat(report.Remarks(task));
         return report with
         {
-            State = state,
-            Detail = string.Join(" ", remarks.Select(Sentence)),
-            Runs = [.. record.Runs, .. missed],
-            Next = next,
+            State = findings[0].State,
+            Detail = string.Join(" ", remarks.OfType<string>().Select(Sentence)),
+            Runs = WithGivenBack([.. record.Runs, .. missed], record.GivenBack),
+            Next = record.Suspension is null ? next : null,
         };
     }
 
     private static string Sentence(string text) => text.TrimEnd('.') + ".";
 
-    /// <summary>Returns the last missed occurrence if the run after it has started since a time. That run may
-    /// start within seconds, and a monitor must still see the gap.</summary>
+    private static TaskRun[] WithGivenBack(TaskRun[] runs, TaskRun? givenBack)
+    {
+        if (givenBack is null)
+        {
+            return runs;
+        }
+
+        var earlier = runs.TakeWhile(run => (run.Start ?? run.Occurrence) < givenBack.Start).Count();
+        return [.. runs.Take(earlier), givenBack, .. runs.Skip(earlier)];
+    }
+
+    /// <summary>Returns the last missed occurrence, unless the run after it has started before a time. That
+    /// run may start within seconds, and a monitor must still see the gap.</summary>
     private static TaskRun? RecentlyMissed(TaskRecord record, DateTime since)
     {
-        var index = Array.FindLastIndex(record.Runs, run => run.Outcome == TaskOutcome.Missed);
-        if (index < 0 || index + 1 == record.Runs.Length || record.Runs[index + 1].Start < since)
+        if (record.LastMissed is not { } missed || record.FirstAfter(missed)?.Start < since)
         {
             return null;
         }
 
-        var missed = record.Runs[index];
-        var hasRunSince = record.Runs.Any(run => run.Occurrence == missed.Occurrence && run.Attempt > 0);
-        return hasRunSince ? null : missed;
+        return record.LastAttemptAt(missed.Occurrence) is null ? missed : null;
     }
 
-    /// <summary>A run that hangs must not hide the occurrences that it blocks, and an occurrence that is due
-    /// must not hide a failure.</summary>
-    private static (TaskState State, string? Reason) Judge(
-        TaskRecord record, TaskRun? missed, DateTime next, TimeSpan waited, TimeSpan grace)
+    /// <summary>Returns all that applies to a task. The first finding is its state, and the reasons of all
+    /// are shown, so that no problem hides another.</summary>
+    /// <param name="missed">The last occurrence that was missed since the record was written.</param>
+    private static IEnumerable<(TaskState State, string? Reason)> Judge(
+        TaskRecord record, TaskRun? missed, DateTime next, DateTime now, TimeSpan grace)
     {
-        if (missed is not null)
+        var isRunning = record.Last?.Outcome == TaskOutcome.Running;
+        var isBehind = record.Suspension is null && (missed is not null || now - next > grace);
+        if (record.Suspension is { } suspension)
         {
-            return (TaskState.Missed, $"The occurrence {TaskTimes.Show(missed.Occurrence)} did not run.");
+            yield return (TaskState.Suspended, $"{suspension}");
+        }
+        else if (missed is not null)
+        {
+            yield return Miss(missed);
+        }
+        else if (isBehind)
+        {
+            yield return (TaskState.Overdue, $"The occurrence {TaskTimes.Show(next)} has not started.");
         }
 
-        if (waited > grace)
-        {
-            return (TaskState.Overdue, $"The occurrence {TaskTimes.Show(next)} has not started.");
-        }
-
-        if (record.Last?.Outcome == TaskOutcome.Running)
-        {
-            return (TaskState.Running, null);
-        }
-
-        TaskRun?[] recent = [record.Last, record.Newest];
+        TaskRun?[] recent = isRunning ? [] : [record.Last, record.Newest];
         var bad = Array.Find(recent, run => run?.Outcome is TaskOutcome.Failed or TaskOutcome.Interrupted);
         if (bad is not null)
         {
-            return (bad.Outcome == TaskOutcome.Failed ? TaskState.Failed : TaskState.Interrupted, bad.Error);
+            var state = bad.Outcome == TaskOutcome.Failed ? TaskState.Failed : TaskState.Interrupted;
+            var isState = !isBehind && record.Suspension is null;
+            yield return (state, isState ? bad.Error : $"The last run did not succeed: {bad.Error}");
         }
 
-        var isWaiting = waited >= TimeSpan.Zero || record.Requests.Length > 0;
-        return (isWaiting ? TaskState.Due : TaskState.Succeeded, null);
+        if (missed is null && RecentlyMissed(record, now - grace) is { } earlier)
+        {
+            yield return Miss(earlier);
+        }
+
+        if (isRunning)
+        {
+            yield return (TaskState.Running, null);
+        }
+
+        if (next <= now || record.Requests.Length > 0)
+        {
+            yield return (TaskState.Due, null);
+        }
+
+        yield return (record.Last is null ? TaskState.Scheduled : TaskState.Succeeded, null);
+
+        static (TaskState, string) Miss(TaskRun run) =>
+            (TaskState.Missed, $"The occurrence {TaskTimes.Show(run.Occurrence)} did not run.");
     }
 
     private IEnumerable<string> Remarks(StoredTask task)
@@ -137,7 +172,12 @@ internal sealed record TaskReport(string Name, TaskState State, string Detail)
             yield return TaskRules.DescribeHolder(task);
         }
 
-        if (task.Record!.Requests is { Length: > 0 } requests)
+        if (task.Record!.GivenBack is { } givenBack && !(Last?.Start >= givenBack.Start))
+        {
+            yield return $"{givenBack.Machine} could not start the task: {givenBack.Error}";
+        }
+
+        if (task.Record.Requests is { Length: > 0 } requests)
         {
             yield return $"Requested to run again: {string.Join(", ", requests.Select(TaskTimes.Show))}.";
         }

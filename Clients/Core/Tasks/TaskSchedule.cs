@@ -1,9 +1,12 @@
 namespace Kv.Client.Core;
 
-/// <summary>A cron expression in a time zone. Its occurrences are whole seconds in UTC.</summary>
+/// <summary>One or more cron expressions in a time zone. The occurrences are whole seconds in UTC.</summary>
 internal sealed class TaskSchedule
 {
     public const string DefaultZone = "UTC";
+
+    /// <summary>Separates the expressions in the text of a schedule.</summary>
+    public const string Separator = "; ";
 
     private const int LengthMax = 400;
 
@@ -13,54 +16,89 @@ internal sealed class TaskSchedule
     private static readonly DateTime AnyTime = new(2000, 1, 1, 0, 0, 0, DateTimeKind.Utc);
     private static readonly DateTime Never = new(9000, 1, 1, 0, 0, 0, DateTimeKind.Utc);
 
-    private readonly Func<DateTime, DateTime?> _after;
+    private readonly WallClock[] _clocks;
 
-    /// <exception cref="FormatException">The expression or the zone is invalid.</exception>
+    /// <summary>Opens a stored schedule, which may have an ambiguous spelling.</summary>
+    /// <exception cref="FormatException">An expression or the zone is invalid.</exception>
     public TaskSchedule(string cron, string zone)
     {
-        Cron = string.Join(" ", cron.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries));
-        if (Cron.Length > LengthMax)
-        {
-            throw new FormatException($"The schedule is longer than {LengthMax} characters.");
-        }
-
-        (Zone, _after) = CronLibrary.Parse(Cron, zone);
-        if (_after(AnyTime) is null)
-        {
-            throw new FormatException($"The schedule '{Cron}' never occurs. Check its day and month.");
-        }
+        var expressions = Split(cron);
+        // The order of the expressions must not make two machines disagree.
+        var texts = expressions.Select(one => one.Text).Distinct();
+        Cron = string.Join(Separator, texts.OrderBy(text => text, StringComparer.Ordinal));
+        (Zone, var rules) = CronLibrary.FindZone(zone);
+        _clocks = Array.ConvertAll(expressions, expression => ClockOf(expression, rules));
     }
 
     public string Cron { get; }
 
     public string Zone { get; }
 
-    public DateTime After(DateTime time) => _after(WholeSeconds(time)) ?? Never;
+    /// <summary>Reads the schedule that a user has given.</summary>
+    /// <exception cref="FormatException">An expression is invalid or ambiguous, or the zone is
+    /// unknown.</exception>
+    public static TaskSchedule Of(string cron, string zone)
+    {
+        Array.ForEach(Split(cron), expression => expression.RequireUnambiguous());
+        return new(cron, zone);
+    }
+
+    public DateTime After(DateTime time)
+    {
+        var first = Never;
+        foreach (var clock in _clocks)
+        {
+            first = TaskTimes.Earlier(first, clock.After(WholeSeconds(time)) ?? Never);
+        }
+
+        return first;
+    }
 
     /// <summary>Returns the latest occurrence that is due at a time.</summary>
-    /// <remarks>This is a binary search with <see cref="After"/>. When the clocks go forward, the backward
-    /// search of Cronos 0.13 finds other occurrences than its forward search.</remarks>
+    /// <remarks>It searches with <see cref="After"/>, so both methods agree on every occurrence.</remarks>
     public DateTime DueAt(DateTime time)
     {
-        // An occurrence lies within the last "far" seconds, but none within the last "near" seconds.
-        var (near, far) = (0L, 1L);
-        while (far < SearchSecondsMax && !IsWithin(far))
+        // No occurrence lies after "end" and until the time.
+        var (end, found) = (time, Never);
+        for (var seconds = 128L; found > time; seconds *= 16)
         {
-            (near, far) = (far, far * 2);
+            if (seconds > SearchSecondsMax)
+            {
+                return WholeSeconds(time).AddSeconds(-SearchSecondsMax);
+            }
+
+            var start = time.AddSeconds(-seconds);
+            found = After(start);
+            end = found > time ? start : end;
         }
 
-        while (far - near > 1)
+        while (After(found) is var next && next <= time)
         {
-            var middle = (near + far) / 2;
-            (near, far) = IsWithin(middle) ? (near, middle) : (middle, far);
+            var middle = next.AddTicks((end - next).Ticks / 2);
+            var later = After(middle);
+            (found, end) = later <= time ? (later, end) : (next, middle);
         }
 
-        return WholeSeconds(time).AddSeconds(-near);
-
-        bool IsWithin(long seconds) => After(WholeSeconds(time).AddSeconds(-seconds)) <= time;
+        return found;
     }
 
     public DateTime Before(DateTime time) => DueAt(time.AddTicks(-1));
+
+    private static CronText[] Split(string cron) => cron.Length <= LengthMax
+        ? Array.ConvertAll(cron.Split(Separator[0]), text => new CronText(text))
+        : throw new FormatException($"The schedule is longer than {LengthMax} characters.");
+
+    private static WallClock ClockOf(CronText expression, TimeZoneInfo zone)
+    {
+        var match = expression.Parse();
+        if (match(AnyTime) is null)
+        {
+            throw new FormatException(
+                $"The schedule '{expression.Text}' never occurs. Check its day and month.");
+        }
+
+        return new(zone, match, expression.IsInterval);
+    }
 
     private static DateTime WholeSeconds(DateTime time) =>
         new(time.Ticks - (time.Ticks % TimeSpan.TicksPerSecond), DateTimeKind.Utc);

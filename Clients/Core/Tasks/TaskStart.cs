@@ -7,40 +7,84 @@ namespace Kv.Client.Core;
 /// <param name="Turn">The run that the caller must carry out; null if there is none.</param>
 internal sealed record TaskStart(TaskDecision Decision, ClusterTime Time, TaskTurn? Turn)
 {
+    /// <summary>How long a machine may need to find out that it cannot start a program.</summary>
+    private static readonly TimeSpan GiveBackTime = TimeSpan.FromSeconds(5);
+
+    /// <summary>Returns what a call would do, and changes nothing.</summary>
+    public static async Task<TaskDecision> PreviewAsync(ClusterClient client, TaskCall asked, Call call)
+    {
+        var store = new TaskStore(client, asked.Name);
+        var time = await ClusterTime.ReadAsync(client, call).ConfigureAwait(false);
+        return Decide(store, await store.ReadAsync(call).ConfigureAwait(false), asked, time);
+    }
+
     /// <param name="seconds">The time to live of the lock.</param>
     public static async Task<TaskStart> TryAsync(
         ClusterClient client, TaskCall asked, long seconds, Call call)
     {
         var store = new TaskStore(client, asked.Name);
         var time = await ClusterTime.ReadAsync(client, call).ConfigureAwait(false);
-        var due = asked.Schedule.DueAt(time.Reported);
         for (var attempt = 1; ; attempt++)
         {
-            var task = await store.ReadAsync(call).ConfigureAwait(false);
-            var record = store.RecordOf(task);
-            var decision = TaskRules.Decide(task, asked, due);
+            var task = await ReadPatientlyAsync(store, time, call).ConfigureAwait(false);
+            var decision = Decide(store, task, asked, time);
             if (decision.Verdict != TaskVerdict.Run)
             {
-                if (ScheduleNotes.IsOutdated(record.Schedules, asked.Schedule, time.Reported))
+                if (ScheduleNotes.IsOutdated(task.Record!.Schedules, asked, time.Reported))
                 {
                     // If another client writes first, the next call records the schedule.
-                    var notes = ScheduleNotes.With(record.Schedules, asked, time.Reported);
-                    await store.SendAsync(store.Replace(task, record with { Schedules = notes }), call)
-                        .ConfigureAwait(false);
+                    var noted = TaskChanges.Note(task, asked, time.Reported);
+                    await store.SendAsync(store.Replace(task, noted), call).ConfigureAwait(false);
                 }
 
                 return new(decision, time, null);
             }
 
             var keeper = await LeaseKeeper.GrantAsync(client, seconds, call).ConfigureAwait(false);
-            var started = TaskRules.Start(task, asked, decision, keeper.Id, time.Reported, time.Now);
+            var started = TaskChanges.Start(task, asked, decision, keeper.Id, time.Reported, time.Now);
             if (await ClaimAsync(store, task, started, asked.Caller, keeper, call).ConfigureAwait(false)
                 is { } claim)
             {
-                return new(decision, time, new(store, claim, started.Last!, time));
+                var wasRequested = task.Record!.Requests.Contains(decision.Occurrence);
+                var turn = new TaskTurn(store, claim, started.Last!, time, asked.TimeLimit, wasRequested);
+                return new(decision, time, turn);
             }
 
             store.RequireProgress(attempt);
+        }
+    }
+
+    private static TaskDecision Decide(TaskStore store, StoredTask task, TaskCall asked, ClusterTime time)
+    {
+        _ = store.RecordOf(task);
+        var decision = TaskRules.Decide(task, asked, time.Reported);
+        if (asked.RunsNow && decision.Verdict != TaskVerdict.Run)
+        {
+            throw store.Refuse($"The task '{asked.Name}' cannot run now. {decision.Reason}");
+        }
+
+        return decision;
+    }
+
+    /// <summary>Machines often call in the same second. A broken machine that is always the fastest would
+    /// then keep the others from ever running the occurrence. So once an attempt at an occurrence has been
+    /// given back, a call waits to see whether a run that has just started really continues.</summary>
+    private static async Task<StoredTask> ReadPatientlyAsync(TaskStore store, ClusterTime time, Call call)
+    {
+        var limit = new Deadline(store.Client.Runtime, GiveBackTime);
+        while (true)
+        {
+            var task = await store.ReadAsync(call).ConfigureAwait(false);
+            var isDoubtful = task.Claims.Length > 0
+                && task.Record is { GivenBack: { } givenBack, Last: { } last }
+                && last.Occurrence == givenBack.Occurrence
+                && time.Now - last.Start < GiveBackTime;
+            if (!isDoubtful || limit.IsOver)
+            {
+                return task;
+            }
+
+            await store.Client.PauseAsync(call.Stop).ConfigureAwait(false);
         }
     }
 

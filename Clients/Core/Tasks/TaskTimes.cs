@@ -10,6 +10,10 @@ internal static class TaskTimes
 
     public static long ToMilliseconds(DateTime time) => new DateTimeOffset(time).ToUnixTimeMilliseconds();
 
+    public static DateTime Earlier(DateTime one, DateTime other) => one < other ? one : other;
+
+    public static DateTime Later(DateTime one, DateTime other) => one > other ? one : other;
+
     public static string Show(DateTime time) =>
         time.ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture);
 }

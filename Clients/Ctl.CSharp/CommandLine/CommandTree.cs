@@ -25,7 +25,8 @@ internal static class CommandTree
         ("elect", () => new ElectCommand()),
         ("task", () => new CommandGroup(
             "task", "Runs scheduled tasks once across machines.", new TaskRunCommand(), new TaskListCommand(),
-            new TaskHistoryCommand(), new TaskRestartCommand(), new TaskRemoveCommand())),
+            new TaskHistoryCommand(), new TaskRestartCommand(), TaskSuspendCommand.Suspend(),
+            TaskSuspendCommand.Resume(), new TaskRemoveCommand())),
         ("exec", () => new ExecCommand()),
         ("member", () => new CommandGroup(
             "member", "Manages the members of the cluster.", new MemberListCommand(), new MemberAddCommand(),

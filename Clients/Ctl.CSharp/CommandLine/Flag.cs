@@ -37,12 +37,12 @@ internal abstract class Flag : Option<string>
     public static Flag<string> NonEmptyText(string name, string help, string value = "") =>
         new(name, help, value, text => text, value, null) { NeedsText = true };
 
-    /// <summary>Creates a flag with comma-separated values, which can be repeated.</summary>
-    public static Flag<string> List(string name, string help, string value = "") =>
+    /// <summary>Creates a flag with separated values, which can be repeated.</summary>
+    public static Flag<string> List(string name, string help, string value = "", string separator = ",") =>
         new(name, help, value, text => text, value, null)
         {
             IsList = true,
-            CustomParser = result => string.Join(',', result.Tokens.Select(token => token.Value)),
+            CustomParser = result => string.Join(separator, result.Tokens.Select(token => token.Value)),
         };
 
     public static Flag<long> Number(string name, string help, long value = 0) =>

@@ -163,9 +163,15 @@ internal sealed class MirrorCommand : CtlCommand
         }
     }
 
-    /// <summary>Returns whether a key is copied, and counts the others.</summary>
+    /// <summary>Returns whether a key is copied, and counts the expiring ones.</summary>
     private bool Admit(KeyValue pair)
     {
+        // The user has not written this secret, so a task that fails must not end the mirror.
+        if (TaskKeys.IsOutput(pair.Key.ToCore()))
+        {
+            return false;
+        }
+
         if (pair.Lease == 0 || ProgramName.IsEtcdctl)
         {
             return true;

@@ -29,7 +29,7 @@ internal sealed class TaskListCommand : CtlCommand
         using var connection = await run.ConnectAsync();
         var (core, grace) = (connection.Core, run.Get(_grace));
         var reports = names.Length == 0
-            ? await TaskStore.ReportAsync(core, TaskKeys.StartingWith(""), grace, CancellationToken.None)
+            ? await TaskStore.ReportAsync(core, TaskKeys.All, grace, hasRuns: false, CancellationToken.None)
             : [];
         foreach (var name in names)
         {
@@ -44,16 +44,29 @@ internal sealed class TaskListCommand : CtlCommand
     }
 }
 
-internal sealed class TaskHistoryCommand()
-    : CtlCommand("history", "Prints the recent runs of a task, oldest first.", "<name>")
+internal sealed class TaskHistoryCommand : CtlCommand
 {
+    private readonly Flag<bool> _output =
+        Flag.Switch("output", "Print the last 4 KiB of the latest failure's error output instead.");
+
+    public TaskHistoryCommand()
+        : base("history", "Prints the recent runs of a task, oldest first.", "<name>") => Add(_output);
+
     public override IReadOnlyList<OutputFormat> Missing => TaskArguments.MissingFormats;
 
     public override async Task RunAsync(Invocation run)
     {
         var name = TaskArguments.NameOf(run);
+        Invocation.Require(
+            !run.Get(_output) || run.Format != OutputFormat.Table, "--output cannot be printed as a table");
         using var connection = await run.ConnectAsync();
         var store = new TaskStore(connection.Core, name);
+        if (run.Get(_output))
+        {
+            run.Print(TaskReplies.OfOutput(await store.ReadOutputAsync(CancellationToken.None)));
+            return;
+        }
+
         var report = await store.ReportAsync(TaskReport.DefaultGrace, CancellationToken.None);
         run.Print(TaskReplies.Of(report.Runs));
         if (report.State == TaskState.Unknown)
@@ -96,7 +109,7 @@ internal sealed class TaskRestartCommand : CtlCommand
 internal sealed class TaskRemoveCommand() : CtlCommand("remove", "Deletes the record of a task.", "<name>")
 {
     public override string Details =>
-        "Remove the task from all machines first. Otherwise the next call runs the latest occurrence again.";
+        "Remove the task from all machines first. Otherwise the next call creates it again.";
 
     public override IReadOnlyList<OutputFormat> Missing =>
         [OutputFormat.Table, .. TaskArguments.MissingFormats];
@@ -106,11 +119,42 @@ internal sealed class TaskRemoveCommand() : CtlCommand("remove", "Deletes the re
         var name = TaskArguments.NameOf(run);
         using var connection = await run.ConnectAsync();
         await new TaskStore(connection.Core, name).RemoveAsync(CancellationToken.None);
-        run.Print(new()
-        {
-            Simple = output => output.Line($"Task {name} removed"),
-            Json = json => json.Object(() => json.Name("name").Value(name)),
-        });
+        run.Print(TaskReplies.Of(name, "removed"));
+    }
+}
+
+/// <summary>The commands "suspend" and "resume".</summary>
+internal sealed class TaskSuspendCommand : CtlCommand
+{
+    private readonly Flag<string> _comment = ChangesCommand.CommentFlag();
+    private readonly bool _suspends;
+
+    private TaskSuspendCommand(string name, string summary, bool suspends)
+        : base(name, summary, "<name>")
+    {
+        _suspends = suspends;
+        Add(_comment);
+    }
+
+    public override IReadOnlyList<OutputFormat> Missing =>
+        [OutputFormat.Table, .. TaskArguments.MissingFormats];
+
+    public static TaskSuspendCommand Suspend() =>
+        new("suspend", "Keeps all machines from starting a task.", suspends: true);
+
+    public static TaskSuspendCommand Resume() =>
+        new("resume", "Lets a suspended task run again.", suspends: false);
+
+    public override async Task RunAsync(Invocation run)
+    {
+        var name = TaskArguments.NameOf(run);
+        using var connection = await run.ConnectAsync();
+        var store = new TaskStore(connection.Core, name);
+        var call = new Call(CancellationToken.None) { Comment = run.Get(_comment) };
+        await (_suspends
+            ? store.SuspendAsync(Credentials.UserOf(connection.Settings), call)
+            : store.ResumeAsync(call));
+        run.Print(TaskReplies.Of(name, _suspends ? "suspended" : "resumed"));
     }
 }
 

@@ -5,8 +5,9 @@ namespace Kv.Ctl.Commands;
 
 internal sealed class TaskRunCommand : CtlCommand
 {
-    private readonly Flag<string> _schedule =
-        Flag.Text("schedule", "When the task is due, as a cron expression such as \"30 1 * * *\".");
+    private readonly Flag<string> _schedule = Flag.List(
+        "schedule", "When the task is due, as a cron expression such as \"30 1 * * *\". Can be repeated.",
+        separator: TaskSchedule.Separator);
 
     private readonly Flag<string> _zone =
         Flag.Text("time-zone", "IANA or Windows name of the schedule's time zone.", TaskSchedule.DefaultZone);
@@ -17,15 +18,27 @@ internal sealed class TaskRunCommand : CtlCommand
     private readonly Flag<long> _life =
         Flag.Number("ttl", "Seconds after which the run counts as interrupted if kvctl fails.", 60);
 
+    private readonly Flag<TimeSpan> _startWithin =
+        Flag.Duration("start-within", "How late an occurrence may start. A later one is missed.", default);
+
+    private readonly Flag<TimeSpan> _timeLimit =
+        Flag.Duration("time-limit", "Time after which a run is stopped, and has failed.", default);
+
+    private readonly Flag<bool> _now =
+        Flag.Switch("now", "Run the latest occurrence now, even if it is old, late or done.");
+
+    private readonly Flag<bool> _dryRun = Flag.Switch("dry-run", "Only print whether the call would run.");
+
     public TaskRunCommand()
         : base("run", "Runs a program if its task is due.", "<name> -- <program> [arguments...]") =>
-        Add(_schedule, _zone, _attempts, _life);
+        Add(_schedule, _zone, _startWithin, _timeLimit, _attempts, _life, _now, _dryRun);
 
     public override string Details => """
         Call this command every few minutes on all machines. One of them runs each scheduled time.
-        If there is nothing to run, the command prints the reason and exits with 0. Otherwise the exit code
-        is the program's. KV_TASK_NAME, KV_TASK_OCCURRENCE and KV_TASK_ATTEMPT are in its environment.
-        If the task's lock is lost, the program is ended as by "lock", and the exit code is 1.
+        If there is nothing to run, the command exits with 0, and prints the reason only to a terminal or as
+        JSON. Otherwise the exit code is the program's. KV_TASK_NAME, KV_TASK_OCCURRENCE and KV_TASK_ATTEMPT
+        are in its environment. If the task's lock is lost or the time limit is over, the program is ended as
+        by "lock", and the exit code is 1.
         """;
 
     public override IReadOnlyList<OutputFormat> Missing =>
@@ -35,41 +48,37 @@ internal sealed class TaskRunCommand : CtlCommand
     {
         var asked = ReadCall(run);
         var program = run.Words[1..];
-        // A machine that lacks the program must not use up an attempt.
-        Subprocess.Require(program[0]);
         using var connection = await run.ConnectAsync();
+        if (run.Get(_dryRun))
+        {
+            Subprocess.Require(program[0]);
+            var decision = await TaskStart.PreviewAsync(connection.Core, asked, CancellationToken.None);
+            run.Print(TaskReplies.Of(decision, decision.Forecast));
+            return;
+        }
+
         using var stop = new StopSignal();
         try
         {
             var start = await TaskStart.TryAsync(connection.Core, asked, run.Get(_life), stop.Token);
             if (start.Turn is { } turn)
             {
-                await turn.RunAsync(lost => RunProgramAsync(program, asked.Name, turn, lost), stop.Token);
+                await turn.RunAsync(
+                    ended => TaskProgram.RunAsync(program, asked.Name, turn, ended), stop.Token);
                 return;
             }
 
-            run.Print(TaskReplies.Of(start.Decision));
+            // A machine that lacks the program reports that before the next occurrence is due.
+            Subprocess.Require(program[0]);
+            // cron would mail each line.
+            if (run.Format == OutputFormat.Json || !Console.IsOutputRedirected)
+            {
+                run.Print(TaskReplies.Of(start.Decision, start.Decision.Reason));
+            }
         }
         catch (OperationCanceledException problem) when (stop.Token.IsCancellationRequested)
         {
             throw new CtlException(ExitCode.Interrupted, "the task was stopped by a signal", problem);
-        }
-    }
-
-    private static async Task RunProgramAsync(
-        string[] program, string name, TaskTurn turn, CancellationToken lost)
-    {
-        var variables = new Dictionary<string, string>
-        {
-            ["KV_TASK_NAME"] = name,
-            ["KV_TASK_OCCURRENCE"] = TaskTimes.Show(turn.Run.Occurrence),
-            ["KV_TASK_ATTEMPT"] = $"{turn.Run.Attempt}",
-            ["ETCD_LOCK_KEY"] = KvText.Decode(turn.Claim.Row.Key),
-        };
-        var code = await LockCommand.RunGuardedAsync(program, variables, turn.Claim, lost);
-        if (code != 0)
-        {
-            throw new CtlException((ExitCode)code, $"exit status {code}");
         }
     }
 
@@ -85,8 +94,15 @@ internal sealed class TaskRunCommand : CtlCommand
         Invocation.Require(run.Get(_life) > 0, "--ttl must be at least 1");
         return TaskArguments.Parse(() => new TaskCall(
             TaskKeys.Check(run.Words[0]),
-            new(run.Get(_schedule), run.Get(_zone)),
+            TaskSchedule.Of(run.Get(_schedule), run.Get(_zone)),
             (int)run.Get(_attempts),
-            LockNote.OfProcess(null)));
+            LockNote.OfProcess(null))
+        {
+            StartWithin = Given(_startWithin),
+            TimeLimit = Given(_timeLimit),
+            RunsNow = run.Get(_now),
+        });
+
+        TimeSpan? Given(Flag<TimeSpan> flag) => flag.IsGiven(run.Parsed) ? run.Get(flag) : null;
     }
 }

@@ -3,13 +3,32 @@ namespace Kv.Ctl.Output;
 /// <summary>The output of the commands for tasks. All times are in UTC.</summary>
 internal static class TaskReplies
 {
-    public static Reply Of(TaskDecision skipped) => new()
+    public static Reply Of(TaskDecision decision, string reason) => new()
     {
-        Simple = output => output.Line(KeyText.Printable(skipped.Reason)),
+        Simple = output => output.Line(KeyText.Printable(reason)),
         Json = json => WriteObject(
-            json, ("status", $"{skipped.Verdict}"), ("occurrence", Show(skipped.Occurrence)),
-            ("reason", skipped.Reason)),
+            json, ("status", $"{decision.Verdict}"), ("occurrence", Show(decision.Occurrence)),
+            ("reason", reason)),
     };
+
+    /// <summary>Reports a change of a task.</summary>
+    public static Reply Of(string name, string change) => new()
+    {
+        Simple = output => output.Line($"Task {name} {change}"),
+        Json = json => WriteObject(json, ("name", name)),
+    };
+
+    public static Reply OfOutput(string text)
+    {
+        var lines = text.Length == 0 ? [] : text.TrimEnd('\r', '\n').ReplaceLineEndings("\n").Split('\n');
+        // Tabs are common in stack traces, and harmless in a terminal.
+        var safe = lines.Select(line => string.Join('\t', line.Split('\t').Select(KeyText.Printable)));
+        return new()
+        {
+            Simple = output => safe.ToList().ForEach(output.Line),
+            Json = json => WriteObject(json, ("output", text)),
+        };
+    }
 
     public static Reply Of(IReadOnlyList<TaskReport> tasks) => Of(
         tasks,
@@ -20,7 +39,8 @@ internal static class TaskReplies
             json, ("name", task.Name), ("state", Word(task.State)), ("healthy", task.IsHealthy),
             ("schedule", task.Schedule?.Cron), ("time_zone", task.Schedule?.Zone),
             ("last_run", Show(task.Last?.Start)), ("machine", task.Last?.Machine),
-            ("next_run", Show(task.Next)), ("detail", task.Detail)));
+            ("next_run", Show(task.Next)), ("suspended_by", task.Suspension?.Author),
+            ("detail", task.Detail)));
 
     public static Reply Of(IReadOnlyList<TaskRun> runs) => Of(
         runs,
@@ -49,7 +69,8 @@ internal static class TaskReplies
     private static void WriteObject(GoJson json, params (string Name, object? Value)[] fields) =>
         json.Object(() => Array.ForEach(fields, field => json.Name(field.Name).Value(field.Value)));
 
-    private static string Word(Enum value) => value.ToString().ToLowerInvariant();
+    private static string Word(Enum value) =>
+        value is TaskOutcome.NotStarted ? "not started" : value.ToString().ToLowerInvariant();
 
     private static string? Show(DateTime? time) => time is { } known ? TaskTimes.Show(known) : null;
 }

@@ -70,7 +70,7 @@ public sealed class KvLockCompleter : NameCompleterBase
 /// <summary>Completes the names of scheduled tasks.</summary>
 public sealed class KvTaskCompleter : NameCompleterBase
 {
-    private const int KeysMax = 200;
+    private const int KeysMax = 100 * TaskKeys.CountMax;
 
     private protected override async Task<string[]> NamesAsync(KvClient client, string start, KvCall call)
     {

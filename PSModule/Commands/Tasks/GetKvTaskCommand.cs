@@ -27,5 +27,6 @@ public sealed class GetKvTaskCommand : TaskCommandBase
 
     /// <inheritdoc/>
     protected override void ProcessRecord() => ForEach(Name, name =>
-        Find(name, TimeSpan.FromSeconds(GraceSec)).ForEach(task => WriteObject(new KvTask(task))));
+        Find(name, TimeSpan.FromSeconds(GraceSec), hasRuns: false)
+            .ForEach(task => WriteObject(new KvTask(task))));
 }

@@ -6,7 +6,7 @@ namespace Kv.PowerShell.Commands;
 
 /// <summary>Lists the recent runs of scheduled tasks.</summary>
 [Cmdlet(VerbsCommon.Get, "KvTaskRun")]
-[OutputType(typeof(KvTaskRun))]
+[OutputType(typeof(KvTaskRun), typeof(string))]
 public sealed class GetKvTaskRunCommand : TaskCommandBase
 {
     /// <summary>The names of the tasks. By default, all.</summary>
@@ -17,13 +17,26 @@ public sealed class GetKvTaskRunCommand : TaskCommandBase
     [NameTransformation]
     public string[] Name { get; set; } = ["*"];
 
+    /// <summary>Returns the last 4 KiB of the latest failure's error output instead of the runs.</summary>
+    [Parameter]
+    public SwitchParameter Output { get; set; }
+
     private protected override bool IsLookup => true;
 
     private protected override bool FollowsInput => true;
 
     /// <inheritdoc/>
-    protected override void ProcessRecord() =>
-        ForEach(Name, name => Find(name, TaskReport.DefaultGrace).ForEach(WriteRuns));
+    protected override void ProcessRecord() => ForEach(Name, name =>
+        Find(name, TaskReport.DefaultGrace, hasRuns: !Output).ForEach(Output ? WriteOutput : WriteRuns));
+
+    private void WriteOutput(TaskReport task)
+    {
+        var text = Send((_, call) => StoreOf(task.Name).ReadOutputAsync(call));
+        if (text.Length > 0)
+        {
+            WriteObject(Printable.Text(text.Replace("\r\n", "\n").TrimEnd('\n')));
+        }
+    }
 
     private void WriteRuns(TaskReport task)
     {

@@ -8,10 +8,8 @@ namespace Kv.PowerShell.Commands;
 /// <summary>Runs the due occurrence of a scheduled task, unless another machine does.</summary>
 [Cmdlet(VerbsLifecycle.Invoke, "KvTask", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.Low)]
 [OutputType(typeof(KvTaskResult))]
-public sealed class InvokeKvTaskCommand : TaskCommandBase
+public sealed partial class InvokeKvTaskCommand : TaskCommandBase
 {
-    private const string ExitCodeVariable = "global:LASTEXITCODE";
-
     /// <summary>The name of the task: letters, digits, dots, hyphens and underscores. Case matters.</summary>
     [Parameter(Mandatory = true, Position = 0, ValueFromPipelineByPropertyName = true)]
     [AllowNull]
@@ -19,21 +17,38 @@ public sealed class InvokeKvTaskCommand : TaskCommandBase
     [ArgumentCompleter(typeof(KvTaskCompleter))]
     public string? Name { get; set; }
 
-    /// <summary>The script to run. It receives the run as $_ and as its first parameter.</summary>
-    [Parameter(Mandatory = true, Position = 1)]
-    [ValidateNotNull]
-    public ScriptBlock? ScriptBlock { get; set; }
-
-    /// <summary>When the task is due, as a cron expression such as '30 1 * * *'.</summary>
+    /// <summary>When the task is due, as one or more cron expressions such as '30 1 * * *'.</summary>
     [Parameter(Mandatory = true)]
     [AllowNull]
     [AllowEmptyString]
-    public string? Schedule { get; set; }
+    [AllowEmptyCollection]
+    public string[]? Schedule { get; set; }
 
-    /// <summary>The IANA or Windows name of the schedule's time zone. The default is UTC.</summary>
+    /// <summary>The schedule's time zone, as an IANA or Windows name or from Get-TimeZone. The default is
+    /// UTC.</summary>
     [Parameter]
     [ArgumentCompleter(typeof(KvTimeZoneCompleter))]
+    [TimeZoneTransformation]
     public string? TimeZone { get; set; } = TaskSchedule.DefaultZone;
+
+    /// <summary>How late an occurrence may start, as a time span, text like 2h, or seconds. A later one is
+    /// missed. By default, it may start until the next one is due.</summary>
+    [Parameter]
+    [ValidateNotNull]
+    [SecondsTransformation]
+    public TimeSpan? StartWithin { get; set; }
+
+    /// <summary>How long a run may take, as a time span, text like 2h, or seconds. A longer run is stopped,
+    /// and has failed. By default, there is no limit.</summary>
+    [Parameter]
+    [ValidateNotNull]
+    [SecondsTransformation]
+    public TimeSpan? TimeLimit { get; set; }
+
+    /// <summary>Runs the latest occurrence now, even if it is old, late or done. Fails if the task is running
+    /// or suspended.</summary>
+    [Parameter]
+    public SwitchParameter Now { get; set; }
 
     /// <summary>How often an occurrence may start. With the default of 1, a run that fails or is interrupted
     /// is not repeated.</summary>
@@ -68,17 +83,18 @@ public sealed class InvokeKvTaskCommand : TaskCommandBase
         }
     }
 
-    private static string? DescribeExit(object? code) =>
-        LanguagePrimitives.TryConvertTo<int>(code, out var number) && number != 0
-            ? FormattableString.Invariant($"The exit code was {number}.")
-            : null;
-
     private void Call()
     {
+        var cron = string.Join(TaskSchedule.Separator, Schedule ?? []);
         var asked = Parse(() => new TaskCall(
-            TaskKeys.Check(Name ?? ""), new(Schedule ?? "", TimeZone ?? ""), MaxAttempts,
-            LockNote.OfProcess(null)));
-        if (!ShouldProcess($"task '{Name}'", "Run the script block if the task is due"))
+            TaskKeys.Check(Name ?? ""), TaskSchedule.Of(cron, TimeZone ?? ""), MaxAttempts,
+            LockNote.OfProcess(null))
+        {
+            StartWithin = StartWithin,
+            TimeLimit = TimeLimit,
+            RunsNow = Now,
+        });
+        if (!IsConfirmed(asked))
         {
             return;
         }
@@ -101,58 +117,22 @@ public sealed class InvokeKvTaskCommand : TaskCommandBase
         WriteObject(new KvTaskResult(asked.Name, start.Decision));
     }
 
-    /// <summary>Runs the script and records its end. Describes a nonzero exit code, and lets the script's own
-    /// exceptions pass.</summary>
-    private string? Run(TaskTurn turn, KvCall call)
+    /// <summary>For -WhatIf, reads the record in order to say whether the call would run.</summary>
+    private bool IsConfirmed(TaskCall asked)
     {
-        var (error, isStopped) = ((string?)null, true);
-        try
+        var question = $"Call the task '{Name}' in {Used}, and run its script if it is due";
+        if (ShouldProcess($"{question}.", $"{question}?", MyInvocation.MyCommand.Name, out var reason))
         {
-            SessionState.PSVariable.Set(ExitCodeVariable, 0);
-            RunGuarded(turn);
-            (error, isStopped) = (DescribeExit(GetVariableValue(ExitCodeVariable)), false);
-            return error;
-        }
-        catch (ExitException exit)
-        {
-            (error, isStopped) = (DescribeExit(exit.Argument), false);
-            throw;
-        }
-        catch (Exception problem) when (problem is not (PipelineStoppedException or FlowControlException))
-        {
-            (error, isStopped) =
-                ((problem as RuntimeException)?.ErrorRecord?.ToString() ?? problem.Message, false);
-            throw;
-        }
-        finally
-        {
-            Wait(turn.FinishAsync(error, isStopped, call));
-        }
-    }
-
-    private void RunGuarded(TaskTurn turn)
-    {
-        var (claim, holder) = (turn.Claim, Used);
-        if (claim.HasEnded)
-        {
-            return;
+            return true;
         }
 
-        var script = new LeasedScript(
-            this, () => claim.HasEnded, () => claim.IsHeldAsync(new KvCall(holder.OperationTimeout, Stop)))
+        if (reason == ShouldProcessReason.WhatIf)
         {
-            EndsAtErrors = true,
-        };
-        using var guard = new LockGuard(claim, holder.HasSameCluster, script.HandleLoss);
-        try
-        {
-            var run = WithOrigin(new KvTaskRun(Name!, turn.Run));
-            script.Run(ScriptBlock!, run, stopsOnLoss: true, $"The lock of the task '{Name}'");
+            var decision = Send((client, call) => TaskStart.PreviewAsync(client.Core, asked, call));
+            WriteInformation(
+                new HostInformationMessage { Message = Printable.Line(decision.Forecast) }, ["PSHOST"]);
         }
-        finally
-        {
-            // A later command of the pipeline may have queued writes that carry the guard.
-            Session.FlushWrites();
-        }
+
+        return false;
     }
 }

@@ -13,7 +13,8 @@ public sealed class RestartKvTaskCommand : TaskCommandBase
     [ArgumentCompleter(typeof(KvTaskCompleter))]
     public string Name { get; set; } = "";
 
-    /// <summary>A scheduled time from Get-KvTaskRun. By default, the latest one that has run.</summary>
+    /// <summary>A scheduled time from Get-KvTaskRun. By default, the latest one that has run, or the latest
+    /// of the schedule if the task has never run.</summary>
     [Parameter(Position = 1, ValueFromPipelineByPropertyName = true)]
     [ValidateNotNull]
     [TimeTransformation]

@@ -23,7 +23,7 @@ public abstract class TaskCommandBase : KvConnectedCommandBase
 
     /// <summary>Reads the tasks with a name or pattern. A name needs only the permission for its own
     /// task.</summary>
-    private protected List<TaskReport> Find(string name, TimeSpan grace)
+    private protected List<TaskReport> Find(string name, TimeSpan grace, bool hasRuns)
     {
         var wildcard = name.IndexOfAny(['*', '?', '[']);
         if (wildcard < 0)
@@ -35,7 +35,7 @@ public abstract class TaskCommandBase : KvConnectedCommandBase
         var pattern = new WildcardPattern(name, WildcardOptions.CultureInvariant);
         try
         {
-            return Send((client, call) => TaskStore.ReportAsync(client.Core, keys, grace, call))
+            return Send((client, call) => TaskStore.ReportAsync(client.Core, keys, grace, hasRuns, call))
                 .FindAll(task => pattern.IsMatch(task.Name));
         }
         catch (WildcardPatternException problem)

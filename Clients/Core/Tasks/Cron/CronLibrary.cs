@@ -1,44 +1,33 @@
 using System;
-using System.Linq;
 using Cronos;
 using TimeZoneConverter;
 
 namespace Kv.Client.Core;
 
 /// <summary>The only code that uses the libraries for cron expressions and time zones. The module loads it
-/// in a separate context, so its signature has only types of .NET.</summary>
+/// in a separate context, so its signatures have only types of .NET.</summary>
 internal static class CronLibrary
 {
-    /// <returns>The zone's IANA name, and a function that finds the first occurrence after a time. All times
-    /// are in UTC.</returns>
-    /// <exception cref="FormatException">The expression or the zone is invalid.</exception>
-    public static (string Zone, Func<DateTime, DateTime?> After) Parse(string cron, string zone)
+    /// <returns>A function that finds the first matching time after a given time. It knows no time zone,
+    /// so the times of any clock are passed as UTC.</returns>
+    /// <exception cref="FormatException">The expression is invalid.</exception>
+    public static Func<DateTime, DateTime?> Parse(string cron)
     {
-        var expression = ParseExpression(cron);
-        var (name, rules) = FindZone(zone);
-        return (name, time => expression.GetNextOccurrence(time, rules));
-    }
-
-    private static CronExpression ParseExpression(string cron)
-    {
-        var fields = cron.Split(' ').Length;
-        if (fields is not (5 or 6) && cron.FirstOrDefault() != '@')
-        {
-            throw new FormatException($"The schedule '{cron}' is invalid. It needs five fields, as in "
-                + "'30 1 * * *': minute, hour, day of the month, month and day of the week.");
-        }
-
         try
         {
-            return CronExpression.Parse(cron, fields == 6 ? CronFormat.IncludeSeconds : CronFormat.Standard);
+            var format = cron.Split(' ').Length == 6 ? CronFormat.IncludeSeconds : CronFormat.Standard;
+            var expression = CronExpression.Parse(cron, format);
+            return time => expression.GetNextOccurrence(time);
         }
-        catch (Exception problem) when (problem is FormatException or MissingSeedException)
+        catch (MissingSeedException problem)
         {
-            throw new FormatException($"The schedule '{cron}' is invalid. {problem.Message}", problem);
+            throw new FormatException(problem.Message, problem);
         }
     }
 
-    private static (string Name, TimeZoneInfo Rules) FindZone(string zone)
+    /// <returns>The zone's IANA name and its rules.</returns>
+    /// <exception cref="FormatException">The zone is unknown.</exception>
+    public static (string Name, TimeZoneInfo Rules) FindZone(string zone)
     {
         // UTC also works in a container without a time zone database.
         if (zone.ToUpperInvariant() is "UTC" or "ETC/UTC")
