@@ -82,6 +82,11 @@ groups:
         for: 15m
         labels: {severity: warning}
         annotations: {summary: "{{ $labels.instance }} has a component that keeps failing"}
+      - alert: KvTasksUnhealthy
+        expr: max by (job, state) (kv_tasks{state=~"overdue|missed|failed|interrupted|unknown"}) > 0
+        for: 2m
+        labels: {severity: warning}
+        annotations: {summary: "{{ $labels.job }} has {{ $value }} scheduled tasks in the state {{ $labels.state }}"}
       - alert: KvFileLimit
         expr: process_open_fds{job="etcd"} / process_max_fds > 0.8
         labels: {severity: warning}

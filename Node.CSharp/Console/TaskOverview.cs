@@ -1,5 +1,4 @@
 using Kv.Client.Core;
-using Kv.Client.Core.Messages;
 using Kv.Core.Apply;
 using Kv.Core.Auth;
 using Kv.Core.Mvcc;
@@ -14,12 +13,8 @@ namespace Kv.Node.Console;
 /// <param name="now">The cluster's time.</param>
 internal sealed class TaskOverview(ReplicatedStore store, Caller caller, DateTime now)
 {
-    private const int KeysMax = 5_000;
-
     /// <summary>The timeline of a task has room for this many runs.</summary>
-    private const int RunsMax = 30;
-
-    private const int TasksMax = 2_000;
+    private const int MarksMax = 30;
 
     private readonly StoreState _state = store.State;
 
@@ -27,84 +22,70 @@ internal sealed class TaskOverview(ReplicatedStore store, Caller caller, DateTim
     {
         var (error, parts) = _state.Auth.ReadableParts(caller, question.Key, question.RangeEnd);
         StoreErrors.ThrowIfAny(error);
-        List<Row> rows = [];
-        var isWhole = true;
+        var scan = new TaskScan(_state, store.Values);
         foreach (var (key, rangeEnd) in parts)
         {
-            var request = new FolderRequest(key, rangeEnd) { Limit = KeysMax };
-            var (refusal, reply) = _state.Folder(request);
-            StoreErrors.ThrowIfAny(refusal);
-            rows.AddRange(reply.Items.Select(item => item.Row));
-            isWhole &= reply.Next.IsEmpty;
-            if (rows.Count >= KeysMax)
-            {
-                isWhole = false;
-                break;
-            }
+            scan.Add(key, rangeEnd);
         }
 
-        var groups = rows.GroupBy(row => TaskKeys.NameOf(row.Key.ToArray())).Where(keys => MayRead(keys.Key));
-        List<TaskFacts> tasks = [];
-        foreach (var keys in groups)
+        List<(IGrouping<string, Row> Keys, bool IsHealthy)> all = [];
+        foreach (var keys in scan.Names.Where(keys => MayRead(keys.Key)))
         {
-            if (tasks.Count == TasksMax)
+            if (await scan.ReportAsync(keys, hasRuns: false, now, token) is { } report)
             {
-                return new(tasks, IsWhole: false);
-            }
-
-            if (await ReadAsync(keys.Key!, keys, token) is { Exists: true } task)
-            {
-                tasks.Add(Describe(TaskReport.Of(task, now, TaskReport.DefaultGrace)));
+                all.Add((keys, report.IsHealthy));
             }
         }
 
-        return new(tasks, isWhole);
+        // Only the tasks that the page shows need their runs.
+        var limit = question.HasRuns ? 1 : Math.Clamp(question.Limit, 1, TaskScan.TasksMax);
+        List<TaskFacts> shown = [];
+        foreach (var (keys, _) in all.OrderBy(task => task.IsHealthy).Take(limit))
+        {
+            shown.Add(Describe((await scan.ReportAsync(keys, hasRuns: true, now, token))!, question.HasRuns));
+        }
+
+        return new(shown, all.Count, all.Count(task => !task.IsHealthy), scan.IsWhole);
     }
 
-    private static TaskFacts Describe(TaskReport task) => new(
-        task.Name, $"{task.State}", task.IsHealthy, task.Detail, task.Schedule?.Cron, task.Schedule?.Zone,
-        task.Last is { } last ? Describe(last) : null, task.Next,
-        [.. task.Runs.TakeLast(RunsMax).Select(Describe)]);
+    private static TaskFacts Describe(TaskReport task, bool hasRuns) => new(
+        task.Name, $"{task.State}", task.Detail, task.Schedule?.Cron, task.Schedule?.Zone, task.Last?.Start,
+        task.Last?.Machine, task.Next,
+        [.. task.Runs.TakeLast(MarksMax).Select(Mark)],
+        hasRuns ? [.. task.Runs.Select(Describe)] : null);
+
+    private static RunMark Mark(TaskRun run) =>
+        new(TaskTimes.ToMilliseconds(run.Occurrence), $"{run.Outcome}");
 
     private static RunFacts Describe(TaskRun run) =>
         new(run.Occurrence, $"{run.Outcome}", run.Attempt, run.Machine, run.Start, run.End, run.Error);
 
     /// <summary>Without the claim, a run would look interrupted. So the caller must be able to read all keys
     /// of a task.</summary>
-    private bool MayRead(string? name) => name is not null && TaskKeys.Of(name) is var keys
-        && KeyQuestions.MayRead(_state, caller, keys.Key, keys.RangeEnd);
-
-    private async Task<StoredTask> ReadAsync(string name, IEnumerable<Row> rows, CancellationToken token)
-    {
-        List<KeyValue> keys = [];
-        foreach (var row in rows)
-        {
-            var limit = TaskRecords.IsRecord(row.Key.Span) ? TaskRecords.BytesMax : LockNote.BytesMax;
-            var value = row.ValueLength > limit ? default : await store.Values.ReadAsync(row, token);
-            keys.Add(new()
-            {
-                Key = row.Key.ToArray(),
-                Value = value.ToArray(),
-                Lease = row.Lease,
-                CreateRevision = row.CreateRevision,
-                ModRevision = row.ModRevision,
-            });
-        }
-
-        return StoredTask.Of(name, keys);
-    }
+    private bool MayRead(string name) =>
+        TaskKeys.Of(name) is var keys && KeyQuestions.MayRead(_state, caller, keys.Key, keys.RangeEnd);
 }
 
-/// <summary>Requests the scheduled tasks in a key range.</summary>
-internal sealed record TasksQuestion : KeyQuestion;
+/// <summary>Requests the scheduled tasks in a key range, the unhealthy ones first.</summary>
+internal sealed record TasksQuestion : KeyQuestion
+{
+    public int Limit { get; init; }
 
-/// <param name="IsWhole">False if there were too many tasks.</param>
-internal sealed record TasksAnswer(IReadOnlyList<TaskFacts> Tasks, bool IsWhole);
+    /// <summary>Requests only the first task, with the details of all its runs.</summary>
+    public bool HasRuns { get; init; }
+}
 
-/// <param name="Runs">The recent runs, oldest first.</param>
+/// <param name="Count">The number of all tasks in the range.</param>
+/// <param name="IsWhole">False if there were too many tasks to count.</param>
+internal sealed record TasksAnswer(IReadOnlyList<TaskFacts> Tasks, int Count, int Unhealthy, bool IsWhole);
+
+/// <param name="Timeline">The recent runs, oldest first.</param>
 internal sealed record TaskFacts(
-    string Name, string State, bool IsHealthy, string Detail, string? Schedule, string? TimeZone,
-    RunFacts? Last, DateTime? Next, IReadOnlyList<RunFacts> Runs);
+    string Name, string State, string Detail, string? Schedule, string? TimeZone, DateTime? LastRun,
+    string? Machine, DateTime? Next, IReadOnlyList<RunMark> Timeline, IReadOnlyList<RunFacts>? Runs);
+
+/// <param name="At">The occurrence, in milliseconds since 1970.</param>
+internal sealed record RunMark(long At, string Outcome);
 
 internal sealed record RunFacts(
     DateTime Occurrence, string Outcome, int Attempt, string? Machine, DateTime? Start, DateTime? End,

@@ -38,7 +38,10 @@ internal sealed partial class NodeMetrics(CollectorRegistry registry, MetricFact
     }
 
     public Counter AuxiliaryFailures { get; } = factory.CreateCounter(
-        "kv_auxiliary_failures_total", "Failures of the backup, console, recorder, tracing and certificate monitor, which do not stop the node.", "component");
+        "kv_auxiliary_failures_total", "Failures of the backup, console, recorder, tracing, count of tasks and certificate monitor, which do not stop the node.", "component");
+
+    public Gauge Tasks { get; } = factory.CreateGauge(
+        "kv_tasks", "Scheduled tasks in each state, with a grace period of an hour.", "state");
 
     /// <summary>Creates the metrics for a process with a single node, without the default metrics of the library.</summary>
     public static NodeMetrics OfProcess()
@@ -52,6 +55,10 @@ internal sealed partial class NodeMetrics(CollectorRegistry registry, MetricFact
 
     /// <summary>Registers a callback that runs before each scrape.</summary>
     public void BeforeScrape(Action refresh) => registry.AddBeforeCollectCallback(refresh);
+
+    /// <inheritdoc cref="BeforeScrape(Action)"/>
+    public void BeforeScrape(Func<CancellationToken, Task> refresh) =>
+        registry.AddBeforeCollectCallback(refresh);
 
     /// <summary>Writes all metrics in the Prometheus text format.</summary>
     public Task ExportAsync(Stream output, CancellationToken token) =>

@@ -60,6 +60,10 @@ internal sealed class NodeParts : IAsyncDisposable
         _figures = options.Console != NodeOptions.ConsoleOff && options.EnableGrpcGateway
             ? new NodeFigures(Engine.Context, Engine.Store, Engine.Raft, Engine.Leadership, Engine.Health, TimeProvider.System)
             : null;
+        var barrier = new FaultBarrier("tasks", metrics, TimeProvider.System, LoggerOf(loggers));
+        var tasks = new TaskMetrics(
+            metrics.Tasks, () => Engine.Store.State, Engine.Store.Values, Engine.ClusterClock, barrier);
+        metrics.BeforeScrape(tasks.RefreshAsync);
         _peers = BuildPeers(options, peerOptions, metrics, loggers);
         _clients = BuildClients(options, tls, peerOptions, loggers);
         _clientHttp = options.ListenClientHttpUrls.Count > 0 ? BuildClientHttp(options, tls, loggers) : null;

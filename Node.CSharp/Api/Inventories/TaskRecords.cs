@@ -18,16 +18,15 @@ internal sealed class TaskRecords
 
     private readonly SortedDictionary<string, InventoryTask> _tasks = new(StringComparer.Ordinal);
 
-    public static bool IsRecord(ReadOnlySpan<byte> key) => key.StartsWith(Root)
-        && TaskKeys.NameOf(key.ToArray()) is { } name && key.SequenceEqual(TaskKeys.Record(name));
+    public static bool IsRecord(ReadOnlySpan<byte> key) =>
+        key.StartsWith(Root) && TaskKeys.IsRecord(key.ToArray());
 
     /// <summary>Returns null if there are too many tasks, or if a record is damaged.</summary>
     public static async Task<InventoryTask[]?> ListAsync(
         StoreState state, ValueReader values, CancellationToken token)
     {
-        // A task that is running has two keys.
-        var (_, reply) =
-            state.Folder(new FolderRequest(Root, KeyBytes.PrefixEnd(Root)) { Limit = 2 * CountMax });
+        const int KeysMax = TaskKeys.CountMax * CountMax;
+        var (_, reply) = state.Folder(new FolderRequest(Root, KeyBytes.PrefixEnd(Root)) { Limit = KeysMax });
         var records = new TaskRecords();
         foreach (var row in reply.Items.Select(item => item.Row))
         {

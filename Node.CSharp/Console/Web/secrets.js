@@ -44,6 +44,12 @@ function contentOf({ reference = '', value = '', type = '', is_lost: isLost }, r
   return { value: atob(value), type };
 }
 
+/** Returns the bytes of the secret that a key has now; null if the key is not a secret. */
+export async function readCurrentSecret(key, signal) {
+  const { secrets: [secret] } = await call('/v3/secrets/read', { keys: [btoa(key)] }, signal);
+  return secret.reference ? contentOf(secret, { key, value: atob(secret.reference) }).value : null;
+}
+
 /** Returns the bytes of a row's secret. */
 export async function readSecret(row, signal) {
   return (await readSecrets([row], signal)).get(row.key).value;

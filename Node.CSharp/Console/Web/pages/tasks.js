@@ -1,10 +1,11 @@
 // Scheduled tasks, each with a timeline of its recent runs. The node decides their states, by the same rules as all clients.
 
 import { call } from '../api.js';
-import { fromText, interval } from '../bytes.js';
+import { fromText, interval, labelled } from '../bytes.js';
 import { explain } from '../change.js';
 import { emptyState, fill, make, openDialog, showSeconds, table, updateTable } from '../dom.js';
 import { poll } from '../live.js';
+import { readCurrentSecret } from '../secrets.js';
 
 export const title = 'Tasks';
 
@@ -16,14 +17,13 @@ const refreshMs = 5_000;
 const shownAtFirst = 100;
 
 /** The color of each state and outcome. */
-const tones = { Succeeded: 'good', Overdue: 'warn', Missed: 'warn', Unknown: 'warn', Failed: 'bad', Interrupted: 'bad' };
+const tones = { Succeeded: 'good', Suspended: 'warn', NotStarted: 'warn', Overdue: 'warn', Missed: 'warn', Unknown: 'warn', Failed: 'bad', Interrupted: 'bad' };
 
 /** The timeline does not rely on color alone. */
-const symbols = { Succeeded: '✓', Running: '…', Missed: '–', Failed: '✕', Interrupted: '!' };
+const symbols = { Succeeded: '✓', Running: '…', Missed: '–', Failed: '✕', Interrupted: '!', NotStarted: '↩' };
 
 export async function show(element, parameters, signal) {
   let shownMax = shownAtFirst;
-  let tasks = [];
   const search = make('input', {
     type: 'search', id: 'prefix', value: parameters.get('prefix'), autocapitalize: 'none', spellcheck: 'false', onchange: () => {
       history.replaceState(null, '', `#/tasks?${new URLSearchParams(search.value === '' ? [] : [['prefix', search.value]])}`);
@@ -34,10 +34,10 @@ export async function show(element, parameters, signal) {
   const list = table('Tasks', ['Task', 'State', 'Last run', 'Next run', 'Recent runs'], []);
   const more = make('button', { onclick: () => {
     shownMax *= 2;
-    draw();
+    read().catch(fail);
   } }, 'Show more');
   const legend = make('p', { class: 'hint muted legend' }, Object.keys(symbols).map(outcome =>
-    make('span', null, mark(outcome), ` ${outcome.toLowerCase()}`)), 'The newest run is last. Times are in this browser’s time zone.');
+    make('span', null, mark(outcome), ` ${showState(outcome)}`)), 'The newest run is last. Times are in this browser’s time zone.');
   const found = make('div', { class: 'tasks', hidden: true }, list, more, legend);
   const empty = make('div', { class: 'card', hidden: true },
     emptyState('There are no scheduled tasks. A task appears at the first call of Invoke-KvTask or kvctl task run.'));
@@ -52,43 +52,43 @@ export async function show(element, parameters, signal) {
   }
 
   async function read() {
-    const asked = search.value;
-    const { key, range_end: rangeEnd } = interval(fromText(root + asked));
-    const answer = await call('/console/api/tasks', { key, rangeEnd }, signal);
-    if (asked !== search.value) {
-      return;
+    const [asked, limit] = [search.value, shownMax];
+    const answer = await find(asked, { limit });
+    if (asked === search.value && limit === shownMax) {
+      draw(answer);
     }
-
-    // The tasks that need attention come first.
-    tasks = answer.tasks.sort((one, other) => one.isHealthy - other.isHealthy);
-    const unhealthy = tasks.filter(task => !task.isHealthy).length;
-    fill(said, tasks.length > 0 && [
-      tasks.length === 1 ? '1 task' : `${tasks.length.toLocaleString('en')} tasks`,
-      unhealthy > 0 && `, ${unhealthy.toLocaleString('en')} unhealthy`,
-      !answer.isWhole && ' (incomplete: enter the beginning of a name to see the others)',
-    ]);
-    draw();
   }
 
-  function draw() {
-    found.hidden = tasks.length === 0;
-    empty.hidden = tasks.length > 0;
-    more.hidden = tasks.length <= shownMax;
-    updateTable(list, tasks.slice(0, shownMax).map(task => ({
+  /** The node returns the tasks that need attention first. */
+  function find(prefix, options) {
+    const { key, range_end: rangeEnd } = interval(fromText(root + prefix));
+    return call('/console/api/tasks', { key, rangeEnd, ...options }, signal);
+  }
+
+  function draw({ tasks, count, unhealthy, isWhole }) {
+    fill(said, count > 0 && [
+      count === 1 ? '1 task' : `${count.toLocaleString('en')} tasks`,
+      unhealthy > 0 && `, ${unhealthy.toLocaleString('en')} unhealthy`,
+      !isWhole && ' (incomplete: enter the beginning of a name to see the others)',
+    ]);
+    found.hidden = count === 0;
+    empty.hidden = count > 0;
+    more.hidden = count <= shownMax;
+    updateTable(list, tasks.map(task => ({
       id: task.name,
       cells: [
         [make('b', null, task.name), task.schedule && make('div', { class: 'muted' }, make('span', { class: 'mono' }, task.schedule), ` ${task.timeZone}`)],
         [badge(task.state), task.detail && make('div', { class: 'muted detail' }, task.detail)],
-        task.last ? [showTime(task.last.start), make('div', { class: 'muted' }, task.last.machine)] : '',
+        task.lastRun ? [showTime(task.lastRun), make('div', { class: 'muted' }, task.machine)] : '',
         showTime(task.next),
-        make('button', { class: 'timeline', 'aria-label': `Show the runs of ${task.name}`, onclick: () => showRuns(task.name) },
-          task.runs.map(run => mark(run.outcome, `${showTime(run.occurrence)}: ${run.outcome.toLowerCase()}`))),
+        make('button', { class: 'timeline', 'aria-label': `Show the runs of ${task.name}`, onclick: () => showRuns(task.name).catch(fail) },
+          task.timeline.map(run => mark(run.outcome, `${showTime(run.at)}: ${showState(run.outcome)}`))),
       ],
     })));
   }
 
-  function showRuns(name) {
-    const runs = tasks.find(task => task.name === name)?.runs ?? [];
+  async function showRuns(name) {
+    const runs = (await find(`${name}/`, { hasRuns: true })).tasks[0]?.runs ?? [];
     const rows = runs.toReversed().map(run => [
       showTime(run.occurrence),
       [badge(run.outcome), run.attempt > 1 && ` attempt ${run.attempt}`, run.error && make('div', { class: 'muted' }, run.error)],
@@ -96,13 +96,30 @@ export async function show(element, parameters, signal) {
       showTime(run.start),
       run.end ? showSeconds(Math.round((new Date(run.end) - new Date(run.start)) / 1000)) : '',
     ]);
-    openDialog(`Runs of ${name}`, table('Runs', ['Occurrence', 'Outcome', 'Machine', 'Start', 'Duration'], rows),
+    const hasFailed = runs.some(run => run.outcome === 'Failed');
+    openDialog(`Runs of ${name}`,
+      [hasFailed && outputOf(name), table('Runs', ['Occurrence', 'Outcome', 'Machine', 'Start', 'Duration'], rows)],
       close => make('button', { onclick: close }, 'Close'), signal).classList.add('wide');
+  }
+
+  /** The output is a secret, so it is read only on request. */
+  function outputOf(name) {
+    const output = make('div', { role: 'status' });
+    const reveal = () => readCurrentSecret(fromText(`${root}${name}/output`), signal).then(
+      bytes => fill(output, bytes === null
+        ? make('p', { class: 'muted' }, 'The latest failure has left no output.')
+        : make('div', { class: 'value', tabindex: '0' }, make('pre', null, labelled(bytes, true)))),
+      error => fill(output, explain(error)));
+    return [make('p', null, make('button', { onclick: reveal }, 'Show the output of the latest failure')), output];
   }
 }
 
+function showState(state) {
+  return state === 'NotStarted' ? 'not started' : state.toLowerCase();
+}
+
 function badge(state) {
-  return make('span', { class: `badge ${tones[state] ?? ''}` }, state.toLowerCase());
+  return make('span', { class: `badge ${tones[state] ?? ''}` }, showState(state));
 }
 
 function mark(outcome, hint) {
