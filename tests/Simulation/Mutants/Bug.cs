@@ -22,6 +22,9 @@ public enum SimulatorKind
     /// <summary>The client core and a model of a cluster.</summary>
     Clients,
 
+    /// <summary>Clients that share a scheduled task, and a model of a cluster.</summary>
+    Tasks,
+
     /// <summary>A unit test of the core, for code that no simulator checks. The rule is the test's
     /// name.</summary>
     Unit,

@@ -61,6 +61,11 @@ internal sealed class Api(World world)
         }
 
         cluster.Commit();
+        if (request is TxnRequest)
+        {
+            world.Tasks?.Orders.Observe(cluster);
+        }
+
         response.Header = server.Header;
         return response;
     }

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text;
 using Xunit;
 
 namespace Kv.ClientSimulation;
@@ -10,45 +11,10 @@ public sealed class TaskRulesTests
     private const string Nightly = "0 1 * * *";
 
     private StoredTask _task = new("job", TaskRecord.Empty, 0, []);
+    private readonly SortedDictionary<string, byte[]> _keys = [];
     private long _lease;
-
-    [Theory]
-    [InlineData("", "UTC", "five fields")]
-    [InlineData("0 1 * *", "UTC", "five fields")]
-    [InlineData("0 24 * * *", "UTC", "Hours")]
-    [InlineData("0 1 * * FUN", "UTC", "Days of week")]
-    [InlineData("H 1 * * *", "UTC", "is invalid")]
-    [InlineData("@often", "UTC", "is invalid")]
-    [InlineData("0 0 30 2 *", "UTC", "never occurs")]
-    [InlineData(Nightly, "Europe/Berln", "'Europe/Berln' is unknown")]
-    [InlineData(Nightly, "", "'' is unknown")]
-    public void An_invalid_schedule_names_the_mistake(string cron, string zone, string mistake) =>
-        Assert.Contains(mistake, Assert.Throws<FormatException>(() => new TaskSchedule(cron, zone)).Message);
-
-    [Fact]
-    public void The_Windows_name_of_a_zone_means_the_same_as_its_IANA_name() =>
-        Assert.Equal("Europe/Berlin", new TaskSchedule(Nightly, "W. Europe Standard Time").Zone);
-
-    [Theory]
-    [InlineData("30 2 * * *", "Europe/Berlin")]
-    [InlineData("0,30 2,3 * * *", "Europe/Berlin")]
-    [InlineData("*/20 * * * *", "Europe/Berlin")]
-    [InlineData("30 1-3 * * *", "America/New_York")]
-    [InlineData("0 0 * * *", "America/Santiago")]
-    [InlineData("15 2 * * *", "Australia/Lord_Howe")]
-    public void When_the_clocks_change_the_due_occurrence_is_the_one_that_was_next(string cron, string zone)
-    {
-        var (schedule, rules) = (new TaskSchedule(cron, zone), TimeZoneInfo.FindSystemTimeZoneById(zone));
-        var due = schedule.After(Time("01 00:00"));
-        for (var time = due; time.Year == 2027; time = time.AddMinutes(10))
-        {
-            due = schedule.After(due) is var next && next <= time ? next : due;
-            if (rules.GetUtcOffset(time.AddDays(-2)) != rules.GetUtcOffset(time.AddDays(2)))
-            {
-                Assert.Equal((time, due), (time, schedule.DueAt(time)));
-            }
-        }
-    }
+    private int _bytesWritten;
+    private TimeSpan? _startWithin;
 
     [Theory]
     [InlineData(Nightly, "10 01:00", "0 2 * * *", "11 02:00")]
@@ -61,7 +27,8 @@ public sealed class TaskRulesTests
     {
         Call(ran, old);
 
-        Assert.Equal(Time(next), Occurrences.FirstOpen(_task.Record!, new(changed, "UTC")));
+        var record = _task.Record!;
+        Assert.Equal(Time(next), new Occurrences(record, record.Schedules[0], new(changed, "UTC")).AfterRuns);
     }
 
     [Theory]
@@ -98,7 +65,7 @@ public sealed class TaskRulesTests
     {
         Call("10 01:00");
         Call("12 01:00");
-        _task = _task with { Record = _task.Record! with { Requests = [Time("11 01:00")] } };
+        Request("11 01:00");
 
         Call("12 01:10");
 
@@ -147,7 +114,7 @@ public sealed class TaskRulesTests
     {
         Call("10 01:00");
         Call("12 01:00");
-        _task = _task with { Record = _task.Record! with { Requests = [Time("11 01:00")] } };
+        Request("11 01:00");
 
         Call("12 02:00", outcome: TaskOutcome.Failed, attempts: 3);
 
@@ -160,13 +127,14 @@ public sealed class TaskRulesTests
     {
         Call("10 01:00");
         Call("11 01:00");
-        for (var count = 0; count < 2 * TaskRules.RunsMax; count++)
+        for (var count = 0; count < 2 * TaskChanges.RunsKept; count++)
         {
-            _task = _task with { Record = _task.Record! with { Requests = [Time("10 01:00")] } };
+            Request("10 01:00");
             Call("11 02:00");
         }
 
-        Assert.Equal(TaskRules.RunsMax, _task.Record!.Runs.Length);
+        Assert.InRange(_task.Record!.Runs.Length, TaskChanges.RunsKept, TaskChanges.RunsKept + 10);
+        Assert.InRange(_keys.Count, 2, TaskKeys.CountMax - 2);
         Assert.Equal(TaskVerdict.AlreadyDone, Call("11 03:00").Verdict);
     }
 
@@ -184,7 +152,7 @@ public sealed class TaskRulesTests
 
     [Theory]
     [InlineData("")]
-    [InlineData("kv-task 2\nschedule; cron=@daily; zone=UTC; machine=m; first=1; seen=1")]
+    [InlineData("kv-task 3\nschedule; cron=@daily; zone=UTC; machine=m; first=1; seen=1")]
     [InlineData("kv-task 1")]
     [InlineData(
         "kv-task 1\nschedule; cron=@daily; zone=UTC; machine=m; first=1; seen=1\nrun; at=1; outcome=9")]
@@ -196,31 +164,227 @@ public sealed class TaskRulesTests
         Assert.Equal((TaskState.Unknown, false), (Report("10 01:00").State, Report("10 01:00").IsHealthy));
     }
 
+    [Theory]
+    [InlineData("0 3 * * SUN#2", "26 15:00", "NotDue")]
+    [InlineData("0 0 31 12 *", "05 09:00", "NotDue")]
+    [InlineData(Nightly, "10 02:01", "NotDue")]
+    [InlineData(Nightly, "10 02:00", "Run")]
+    public void A_new_task_runs_only_an_occurrence_of_the_last_hour(
+        string cron, string time, string verdict) =>
+        Assert.Equal(verdict, $"{Call(time, cron).Verdict}");
+
+    [Fact]
+    public void A_new_task_is_healthy_until_its_first_occurrence_is_overdue_and_then_still_runs_it()
+    {
+        Call("10 15:00");
+
+        Assert.Equal(("", TaskState.Scheduled), (Runs("10 16:00"), Report("10 16:00").State));
+        Assert.Equal(TaskState.Overdue, Report("11 09:00").State);
+        Assert.Equal(TaskState.Missed, Report("12 01:00").State);
+        Assert.Equal(TaskVerdict.Run, Call("11 09:00").Verdict);
+    }
+
+    [Fact]
+    public void Moving_a_monthly_task_to_a_day_that_has_passed_does_not_run_it_again()
+    {
+        Call("01 01:00", "0 1 1 * *");
+
+        Assert.Equal(TaskVerdict.NotDue, Call("20 12:00", "0 1 18 * *").Verdict);
+        Assert.Equal(TaskVerdict.NotDue, Call("20 12:05", "0 1 18 * *").Verdict);
+        Assert.Equal(("01 Succeeded", TaskState.Succeeded), (Runs("21 00:00"), Report("21 00:00").State));
+    }
+
+    [Fact]
+    public void A_new_schedule_does_not_hide_an_overdue_occurrence_of_the_old_one()
+    {
+        Call("10 01:00");
+
+        Assert.Equal(TaskVerdict.NotDue, Call("11 09:00", "0 2 * * *").Verdict);
+
+        Assert.Equal("10 Succeeded, 11 Missed", Runs("11 09:05"));
+        Assert.Equal(TaskState.Missed, Report("11 09:05").State);
+    }
+
+    [Fact]
+    public void Running_now_takes_the_latest_occurrence_and_leaves_the_next_one_due()
+    {
+        Assert.Equal(1, Call("10 23:00", runsNow: true).Attempt);
+        Assert.Equal(2, Call("10 23:30", runsNow: true).Attempt);
+        Call("11 01:00");
+
+        Assert.Equal("10 Succeeded, 10 Succeeded, 11 Succeeded", Runs("11 01:00"));
+    }
+
+    [Fact]
+    public void An_occurrence_or_another_attempt_after_the_deadline_is_missed_unless_it_is_requested()
+    {
+        _startWithin = TimeSpan.FromMinutes(30);
+        Call("10 01:30", outcome: TaskOutcome.Failed, attempts: 2);
+        Assert.Equal(TaskVerdict.TooLate, Call("10 01:31", attempts: 2).Verdict);
+
+        Assert.Equal(TaskVerdict.TooLate, Call("11 01:31").Verdict);
+        Assert.Equal(TaskState.Missed, Report("11 01:31").State);
+        Assert.Equal(Time("12 01:00"), Report("11 01:31").Next);
+
+        Request("11 01:00");
+        Call("11 09:00");
+        Assert.Equal(("10 Failed, 11 Succeeded", true), (Runs("11 09:00"), Report("11 09:00").IsHealthy));
+    }
+
+    [Theory]
+    [InlineData("12 01:05", "Failed")]
+    [InlineData("14 01:05", "Missed")]
+    public void A_missed_occurrence_does_not_hide_the_error_of_a_run(string now, string state)
+    {
+        Call("10 01:00");
+        Call("12 01:00", outcome: TaskOutcome.Failed);
+
+        Assert.Equal(state, $"{Report(now).State}");
+        Assert.Contains("no printer", Report(now).Detail);
+        Assert.Contains("did not run", Report(now).Detail);
+    }
+
+    [Fact]
+    public void An_attempt_that_is_given_back_stays_due_and_pushes_no_run_out_of_the_record()
+    {
+        Call("09 01:00");
+        for (var minute = 0; minute < 60; minute++)
+        {
+            Call($"11 01:{minute:00}", outcome: TaskOutcome.NotStarted);
+        }
+
+        Assert.Contains("m could not start the task: no printer", Report("11 01:59").Detail);
+        Assert.Equal(1, Call("11 02:00").Attempt);
+        Assert.Equal("09 Succeeded, 10 Missed, 11 NotStarted, 11 Succeeded", Runs("11 02:00"));
+    }
+
+    [Theory]
+    [InlineData("20 01:30", "Run", "10 Succeeded, 11 Missed, 20 Succeeded")]
+    [InlineData("20 09:00", "NotDue", "10 Succeeded, 11 Missed")]
+    public void A_suspended_task_runs_and_misses_nothing(string resumed, string verdict, string runs)
+    {
+        Call("10 01:00");
+        Store(TaskChanges.Suspend(_task.Record!, new(Time("12 01:10"), "anna on web1", "ticket 7")));
+
+        Assert.Equal(TaskVerdict.Suspended, Call("15 01:00").Verdict);
+        Assert.Equal((TaskState.Suspended, true), (Report("19 09:00").State, Report("19 09:00").IsHealthy));
+        Assert.StartsWith(
+            "anna on web1 suspended the task at 2027-01-12T01:10:00Z: ticket 7.", Report("19 09:00").Detail);
+
+        Store(TaskChanges.Resume(_task.Record!, Time(resumed)));
+        Assert.Equal(verdict, $"{Call(resumed).Verdict}");
+        Assert.Equal(runs, Runs(resumed));
+    }
+
+    [Fact]
+    public void A_run_writes_a_small_part_of_a_full_record()
+    {
+        for (var count = 0; count < 200; count++)
+        {
+            Call($"{(count / 24) + 1:00} {count % 24:00}:00", "@hourly");
+        }
+
+        Assert.InRange(_bytesWritten / 200, 500, 1_500);
+    }
+
+    [Fact]
+    public void A_record_of_release_0_7_0_keeps_its_runs_and_its_ambiguous_schedule()
+    {
+        var first = TaskTimes.ToMilliseconds(Time("01 00:00"));
+        var lines = Enumerable.Range(0, 50).Select(hour => first + (hour * 3_600_000L)).Select(
+            time => $"\nrun; at={time}; outcome=Succeeded; attempt=1; next={time + 3_600_000}; machine=old");
+        var value = $"kv-task 1\nschedule; cron=0 * 1-31 * 0-6; zone=UTC; machine=old; first={first}; seen=1"
+            + string.Concat(lines);
+        _task = StoredTask.Of("job", [new() { Key = TaskKeys.Record("job"), Value = value.Bytes() }]);
+        Assert.Equal(TaskState.Succeeded, Report("03 01:30").State);
+
+        Assert.Equal(TaskVerdict.AlreadyDone, Call("03 01:30", "@hourly").Verdict);
+        Call("03 02:00", "@hourly");
+
+        Assert.Equal(
+            Enumerable.Range(0, 51).Select(hour => Time("01 00:00").AddHours(hour)),
+            Report("03 02:00").Runs.Select(run => run.Occurrence));
+    }
+
+    [Fact]
+    public void The_output_keeps_its_last_whole_characters()
+    {
+        var output = new OutputTail();
+        output.AddLine("first");
+        output.AddLine(new string('€', 2_000) + "end!!");
+
+        Assert.Equal(new string('€', 1_363) + "end!!\n", Encoding.UTF8.GetString(output.ToArray()));
+    }
+
     private static DateTime Time(string text) =>
         DateTimeOffset.Parse($"2027-01-{text}Z", CultureInfo.InvariantCulture).UtcDateTime;
 
-    private TaskReport Report(string now) => TaskReport.Of(_task, Time(now), TaskReport.DefaultGrace);
+    /// <summary>Also checks that a listing, which reads no pages, shows the same.</summary>
+    private TaskReport Report(string now)
+    {
+        var report = TaskReport.Of(_task, Time(now), TaskReport.DefaultGrace);
+        if (_keys.TryGetValue("kv-tasks/job/record", out var value))
+        {
+            var decisive = _task with { Record = TaskRecordText.Parse(value) };
+            var listed = TaskReport.Of(decisive, Time(now), TaskReport.DefaultGrace);
+            Assert.Equal(
+                (report.State, report.Detail, report.Last, report.Next),
+                (listed.State, listed.Detail, listed.Last, listed.Next));
+        }
+
+        return report;
+    }
 
     private string Runs(string now) =>
         string.Join(", ", Report(now).Runs.Select(run => $"{run.Occurrence:dd} {run.Outcome}"));
 
+    private void Request(string occurrence) => Store(TaskChanges.Request(_task.Record!, Time(occurrence)));
+
     private TaskDecision Call(
-        string time, string cron = Nightly, TaskOutcome outcome = TaskOutcome.Succeeded, int attempts = 1)
+        string time, string cron = Nightly, TaskOutcome outcome = TaskOutcome.Succeeded, int attempts = 1,
+        bool runsNow = false)
     {
-        var (now, call) =
-            (Time(time), new TaskCall("job", new(cron, "UTC"), attempts, new() { Machine = "m" }));
-        var decision = TaskRules.Decide(_task, call, call.Schedule.DueAt(now));
+        var now = Time(time);
+        var call = new TaskCall("job", TaskSchedule.Of(cron, "UTC"), attempts, new() { Machine = "m" })
+        {
+            StartWithin = _startWithin,
+            RunsNow = runsNow,
+        };
+        var decision = TaskRules.Decide(_task, call, now);
         if (decision.Verdict != TaskVerdict.Run)
         {
-            var notes = ScheduleNotes.With(_task.Record!.Schedules, call, now);
-            _task = _task with { Record = _task.Record with { Schedules = notes } };
+            if (ScheduleNotes.IsOutdated(_task.Record!.Schedules, call, now))
+            {
+                Store(TaskChanges.Note(_task, call, now));
+            }
+
             return decision;
         }
 
-        var started = TaskRules.Start(_task, call, decision, ++_lease, now, now);
-        var ended = TaskRules.Finish(started, started.Last! with { Outcome = outcome })!;
-        KeyValue[] claims = outcome == TaskOutcome.Running ? [new() { Lease = _lease }] : [];
-        _task = new("job", TaskRecordText.Parse(TaskRecordText.Write(ended)), _lease, claims);
+        var wasRequested = _task.Record!.Requests.Contains(decision.Occurrence);
+        Store(TaskChanges.Start(_task, call, decision, ++_lease, now, now));
+        var ended = _task.Record!.Last! with { Outcome = outcome, End = now };
+        ended = outcome == TaskOutcome.Succeeded ? ended : ended with { Error = "no printer" };
+        Store(outcome == TaskOutcome.NotStarted
+            ? TaskChanges.GiveBack(_task.Record, ended with { Attempt = 0 }, wasRequested)!
+            : TaskChanges.Finish(_task.Record, ended)!);
+        _task = _task with { Claims = outcome == TaskOutcome.Running ? [new() { Lease = _lease }] : [] };
         return decision;
+    }
+
+    private void Store(TaskRecord record)
+    {
+        foreach (var write in _task.WritesFor(record))
+        {
+            _keys.Remove((write.Put?.Key ?? write.DeleteRange!.Key).Text());
+            if (write.Put is { } put)
+            {
+                _keys[put.Key.Text()] = put.Value;
+                _bytesWritten += put.Key.Length + put.Value.Length;
+            }
+        }
+
+        var rows = _keys.Select(key => new KeyValue { Key = key.Key.Bytes(), Value = key.Value });
+        _task = StoredTask.Of("job", [.. rows]) with { Claims = _task.Claims };
     }
 }

@@ -95,4 +95,12 @@ internal sealed class World
     };
 
     private static byte[] KeyAt(int index) => $"data/{index:d2}".Bytes();
+
+    public void Require(bool holds, string rule, string details)
+    {
+        if (!holds)
+        {
+            Loop.Fail(rule, details);
+        }
+    }
 }

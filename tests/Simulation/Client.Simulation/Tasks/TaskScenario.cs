@@ -19,9 +19,13 @@ internal sealed class TaskScenario
 {
     public const string Name = "job";
 
+    /// <summary>The time that a member reports is at most this far behind.</summary>
+    public static readonly TimeSpan LagMax = TimeSpan.FromSeconds(2);
+
     private readonly World _world;
     private readonly DateTime _begin;
     private readonly int _speed;
+    private readonly TimeSpan _rescheduling;
 
     public TaskScenario(World world, TaskBug bug)
     {
@@ -37,7 +41,11 @@ internal sealed class TaskScenario
         };
         Timetables =
             [.. Enumerable.Range(0, chance.Between(1, 2)).Select(_ => chance.Pick(choices)).Distinct()];
-        Ledger = new(world, this);
+        (Ledger, Orders) = (new(world, this), new(world, this));
+        (Restarts, Suspends, BrokenPercent) = (chance.Percent(60), chance.Percent(30), chance.Pick([0, 25]));
+        StartWithin = chance.Percent(30) ? TimeSpan.FromSeconds(_speed) : null;
+        TimeLimit = chance.Percent(30) ? TimeSpan.FromSeconds(3) : null;
+        _rescheduling = chance.Percent(50) ? chance.Milliseconds(1, 15_000) : TimeSpan.MaxValue;
         var schedules = string.Join(" and ", Timetables.Select(one => one.Cron));
         world.Loop.Trace?.Invoke($"{schedules} from {_begin:s} at speed {_speed}, {MaxAttempts} attempts");
     }
@@ -49,7 +57,23 @@ internal sealed class TaskScenario
     /// <summary>With two, each new process takes either schedule.</summary>
     public Timetable[] Timetables { get; }
 
+    /// <summary>The schedule that all processes have changed to; null before that change.</summary>
+    public Timetable? Rescheduled => _world.Loop.Now >= _rescheduling ? Timetables[^1] : null;
+
+    public bool Restarts { get; }
+
+    public bool Suspends { get; }
+
+    /// <summary>How often a process cannot start the script.</summary>
+    public int BrokenPercent { get; }
+
+    public TimeSpan? StartWithin { get; }
+
+    public TimeSpan? TimeLimit { get; }
+
     public TaskLedger Ledger { get; }
+
+    public TaskOrders Orders { get; }
 
     public DateTime Now => _begin + (_world.Loop.Now * _speed);
 

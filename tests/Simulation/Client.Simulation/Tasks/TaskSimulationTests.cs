@@ -46,11 +46,11 @@ public sealed class TaskSimulationTests
     }
 
     [Theory]
-    [InlineData(nameof(TaskBug.WritesWithoutCondition), "task-overlap")]
+    [InlineData(nameof(TaskBug.WritesWithoutCondition), "task-successor")]
     [InlineData(nameof(TaskBug.IgnoresTheLock), "task-overlap")]
     [InlineData(nameof(TaskBug.UsesItsOwnClock), "task-early")]
     [InlineData(nameof(TaskBug.MakesAnExtraAttempt), "task-attempts")]
-    [InlineData(nameof(TaskBug.IgnoresTheExitCode), "task-record")]
+    [InlineData(nameof(TaskBug.IgnoresTheExitCode), "task-successor")]
     [InlineData(nameof(TaskBug.IgnoresTheTimeZone), "task-schedule")]
     public void The_checks_find_a_planted_bug(string bug, string rule) => Assert.Contains(
         Enumerable.Range(1, 300)

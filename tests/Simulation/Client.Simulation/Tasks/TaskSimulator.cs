@@ -1,6 +1,7 @@
 namespace Kv.ClientSimulation;
 
-/// <summary>Runs one seed in which processes share a scheduled task, and are killed and restarted.</summary>
+/// <summary>Runs one seed in which processes share a scheduled task, and are killed and restarted, while an
+/// administrator restarts and suspends the task.</summary>
 internal sealed class TaskSimulator(World world, TaskScenario scenario)
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
@@ -27,6 +28,8 @@ internal sealed class TaskSimulator(World world, TaskScenario scenario)
             Start(at);
         }
 
+        var administrator = new TaskOperator(new(world, ++_lastNumber), scenario);
+        Start(administrator);
         new FaultInjector(world).Start();
         for (var kills = world.Chance.Pick([0, 2, 8]); kills > 0; kills--)
         {
@@ -35,22 +38,19 @@ internal sealed class TaskSimulator(World world, TaskScenario scenario)
         }
 
         world.Loop.After(world.CalmTime + Patience, () => world.Loop.Fail("progress", "a runner is stuck"));
-        world.Loop.RunUntil(() => Array.TrueForAll(_processes, process => process.IsDone));
+        world.Loop.RunUntil(() => administrator.IsDone && Array.TrueForAll(_processes, one => one.IsDone));
         var reader = world.Clients[0];
         _ = reader.Runtime.Run(() => CheckAsync(reader));
         world.Loop.RunUntil(() => _isChecked);
     }
 
-    private void Start(int at)
+    private static void Start(Actor actor) => _ = actor.Client.Runtime.Run(async () =>
     {
-        var client = world.Clients[at];
-        var process = _processes[at] = new(client, scenario);
-        _ = client.Runtime.Run(async () =>
-        {
-            await client.ConnectAsync();
-            await process.RunAsync();
-        });
-    }
+        await actor.Client.ConnectAsync();
+        await actor.RunAsync();
+    });
+
+    private void Start(int at) => Start(_processes[at] = new(world.Clients[at], scenario));
 
     private void Kill()
     {
@@ -62,11 +62,20 @@ internal sealed class TaskSimulator(World world, TaskScenario scenario)
 
     private async Task CheckAsync(SimClient reader)
     {
+        var store = new TaskStore(reader.Core, TaskScenario.Name);
+        for (var calls = 0; (await store.ReadAsync(default)).Record!.Requests.Length > 0; calls++)
+        {
+            world.Require(calls < 4 * TaskChanges.RunsKept, "task-restart", "a request is never served");
+            await reader.Runtime.Delay(TimeSpan.FromMilliseconds(50), default);
+            await _processes[0].CallAsync(isQuick: true);
+        }
+
         // Some occurrences pass while nobody calls.
         await reader.Runtime.Delay(world.Chance.Milliseconds(1, 30_000), default);
         var asked = scenario.Now;
-        var report = await new TaskStore(reader.Core, TaskScenario.Name).ReportAsync(TimeSpan.Zero, default);
+        var report = await store.ReportAsync(TimeSpan.Zero, default);
         scenario.Ledger.Check(report, asked);
+        scenario.Orders.Check(report);
         _isChecked = true;
     }
 }

@@ -43,7 +43,8 @@ internal static class MutantTable
         var missed = 0;
         Console.WriteLine($"{"bug",-28}{"nodes",8}{"cores",8}{"seconds",9}  found as");
         var all = Bug.All.Where(
-            bug => bug.Simulator is not (SimulatorKind.None or SimulatorKind.Clients or SimulatorKind.Unit));
+            bug => bug.Simulator is not (SimulatorKind.None or SimulatorKind.Clients or SimulatorKind.Tasks
+                or SimulatorKind.Unit));
         foreach (var bug in Mutants.Active is { } name ? [Bug.Named(name)] : all)
         {
             var watch = Stopwatch.StartNew();

@@ -9,7 +9,11 @@ internal static class ClientMutantSearch
     /// so a high limit costs time only if a bug is missed.</summary>
     private const int SeedsMax = 5_000;
 
-    public static IEnumerable<Bug> Bugs => Bug.All.Where(bug => bug.Simulator == SimulatorKind.Clients);
+    public static IEnumerable<Bug> Bugs =>
+        Bug.All.Where(bug => bug.Simulator is SimulatorKind.Clients or SimulatorKind.Tasks);
+
+    public static string? ViolationOf(Bug bug, ulong seed) =>
+        Seeds.RunOne(seed, hasTasks: bug.Simulator == SimulatorKind.Tasks).Violation;
 
     /// <summary>Adds <c>--mutants</c> to the simulator's command line.</summary>
     public static int Main(string[] words) => words.Contains("--mutants") ? Print() : Program.Main(words);
@@ -29,7 +33,7 @@ internal static class ClientMutantSearch
         }
 
         bool Finds(ulong? seed) =>
-            Simulator.Run(seed!.Value).Violation?.StartsWith(bug.Rule, StringComparison.Ordinal) == true;
+            ViolationOf(bug, seed!.Value)?.StartsWith(bug.Rule, StringComparison.Ordinal) == true;
     }
 
     /// <summary>Searches for all bugs, or for the one named. Returns the exit code.</summary>

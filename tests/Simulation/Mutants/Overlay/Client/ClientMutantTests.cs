@@ -20,6 +20,6 @@ public sealed class ClientMutantTests
 
         Assert.True(seed is not null, $"No seed violates the rule {bug.Rule} with {name}.");
         // The seed must pass without the bug, to exclude other causes.
-        Assert.Null(Simulator.Run(seed.Value).Violation);
+        Assert.Null(ClientMutantSearch.ViolationOf(bug, seed.Value));
     }
 }
