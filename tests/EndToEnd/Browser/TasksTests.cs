@@ -1,4 +1,5 @@
 using Deque.AxeCore.Playwright;
+using Harness;
 using Microsoft.Playwright;
 using Xunit;
 using static Microsoft.Playwright.Assertions;
@@ -38,4 +39,23 @@ public sealed class TasksTests(Store store) : IClassFixture<Store>
         await Expect(page.Column("Outcome")).ToHaveTextAsync(["succeeded attempt 2", "failed<i>no printer"]);
         await Expect(page.Column("Duration").Last).ToHaveTextAsync("1 min 30 s");
     }
+
+    [Fact]
+    public Task It_shows_the_output_of_a_failure_only_on_request() =>
+        Chromium.VisitAsync(store.Page("tasks?prefix=print"), async page =>
+        {
+            await store.PutAsync("kv-tasks/print/record", $"{Rarely}{Run}Failed; attempt=1");
+            var result = await KvCtl.TryWithInputAsync(
+                "<b>out of paper", $"--endpoints={store.Url}", "secret", "put", "kv-tasks/print/output");
+            Assert.Equal("", result.Error);
+
+            await page.GetByRole(AriaRole.Button, new() { Name = "Show the runs of print" }).ClickAsync();
+            await Expect(page.Column("Outcome")).ToHaveCountAsync(1);
+            await Expect(page.Locator("pre")).ToHaveCountAsync(0);
+            await page.GetByRole(AriaRole.Button, new() { Name = "Show the output" }).ClickAsync();
+
+            await Expect(page.Locator("pre")).ToHaveTextAsync("<b>out of paper");
+            Assert.Empty((await page.RunAxe()).Violations.Select(violation => violation.Help));
+            await KvCtl.RunAsync($"--endpoints={store.Url}", "task", "remove", "print");
+        });
 }

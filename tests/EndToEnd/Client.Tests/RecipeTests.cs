@@ -93,14 +93,15 @@ public sealed class RecipeTests(SharedServer server)
     [Fact]
     public async Task The_nightly_task_passes_on_a_failure_or_a_loss_and_does_not_repeat_the_run()
     {
+        await MakeDueAsync("report");
         await Assert.ThrowsAsync<IOException>(() => RunAsync(_ => throw new IOException("no printer")));
-        await _kv.DeleteAsync("kv-tasks/report/record");
+        await MakeDueAsync("report");
         await Assert.ThrowsAsync<KvLockLostException>(() => RunAsync(async lost =>
         {
             await _kv.UnlockAsync((await _kv.GetLockAsync("kv-tasks/report", lost)).Holders[0], default);
             await Task.Delay(Timeout.Infinite, lost);
         }));
-        await _kv.DeleteAsync("kv-tasks/report/record");
+        await MakeDueAsync("report");
         var results =
             await Task.WhenAll(Enumerable.Range(0, 3).Select(_ => RunAsync(_ => Task.CompletedTask)));
         // The next night may begin in between.
@@ -124,6 +125,7 @@ public sealed class RecipeTests(SharedServer server)
     [Fact]
     public async Task A_hosted_task_runs_and_an_invalid_schedule_stops_the_registration()
     {
+        await MakeDueAsync("invoices");
         var builder = HostingTests.CreateBuilder(server.ConnectionString);
         #region scheduled task
         builder.AddKvClient("kv");
@@ -137,6 +139,17 @@ public sealed class RecipeTests(SharedServer server)
         await host.StartAsync();
         await Eventually.Holds(async () => await _kv.GetAsync("invoiced") is not null, "the task runs");
         await host.StopAsync();
+    }
+
+    /// <summary>Writes the record of a nightly task that was installed just before its last night.</summary>
+    private async Task MakeDueAsync(string name)
+    {
+        var nightly = new KvTaskOptions("0 1 * * *") { TimeZone = "Europe/Berlin" };
+        var last = await _kv.RunTaskNowAsync("last-night", nightly, (_, _) => Task.CompletedTask);
+        var time = last.Occurrence.ToUnixTimeMilliseconds();
+        await _kv.PutAsync(
+            $"kv-tasks/{name}/record",
+            $"kv-task 2\nschedule; cron=0 1 * * *; zone=Europe/Berlin; machine=m; first={time}; seen={time}");
     }
 
     private Task WhenWaitingAsync(string name, string owner) => Eventually.Holds(

@@ -153,6 +153,13 @@ public sealed class SecretLeakTests : IDisposable
         await KvctlAsync("", "get", "app/", "--prefix", "-w", "json");
         await KvctlAsync("", "--debug", "exec", "--prefix", "app/", "--", "sh", "-c", "test -n \"$Kvctl\"");
         await KvctlAsync("", "task", "run", "kvctl", "--schedule=* * * * *", "--", "true");
+        var failed = await KvCtl.TryWithInputAsync(
+            Secret, $"--endpoints={Url}", "task", "run", "failing", "--schedule=* * * * *", "--",
+            "sh", "-c", "cat >&2; exit 1");
+        Assert.Contains(Secret, failed.Error);
+        var kept = await KvCtl.RunAsync($"--endpoints={Url}", "task", "history", "failing", "--output");
+        Assert.Contains(Secret, kept);
+        await KvctlAsync("", "task", "history", "failing", "-w", "json");
         await KvctlAsync("", "secret", "clear", "app/Kvctl");
         await KvctlAsync("", "snapshot", "save", PathOf("kvctl.db"));
         Assert.Equal(Secret + " second", await KvCtl.RunAsync($"--endpoints={Url}", "secret", "get", "app/Kvctl"));

@@ -39,7 +39,7 @@ public sealed class SafeDefaultTests(TwoStores servers)
 
     [Theory]
     [InlineData("exec --prefix a/ --prefix b/ -- true", "", "--prefix takes one value")]
-    [InlineData("task run t --schedule=@daily --schedule=@hourly -- true", "", "--schedule takes one value")]
+    [InlineData("task run t --time-zone=UTC --time-zone=CET -- true", "", "--time-zone takes one value")]
     [InlineData("-w json put dropped 1 --write-out=fields", "", "--write-out takes one value")]
     [InlineData("role grant-permission r read */shop/*", "", "cannot cover a pattern")]
     [InlineData("del dropped --prefix=false --prefix", "", "--prefix takes one value")]

@@ -107,6 +107,18 @@ public sealed class SecretTests(TwoStores servers)
         }
     }
 
+    [Fact]
+    public async Task A_mirror_passes_over_the_output_of_a_task()
+    {
+        await PutAsync("marked", "kv-tasks/mirrored/output");
+        await PutAsync("marked", "kv-tasks/mirrored/password");
+
+        var (_, _, error) =
+            await _ctl.TryAsync("make-mirror", "--prefix=kv-tasks/mirrored/", servers.OtherUrl);
+
+        Assert.Contains("mirrored/password is a secret", error, StringComparison.Ordinal);
+    }
+
     private Task<CommandResult> PutAsync(string input, params string[] words) =>
         KvCtl.TryWithInputAsync(input, [$"--endpoints={servers.KvUrl}", "secret", "put", .. words]);
 }

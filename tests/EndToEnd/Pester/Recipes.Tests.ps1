@@ -69,6 +69,8 @@ Describe 'The recipes' {
     }
 
     It 'record a nightly task that ends with exit 1 as failed' {
+        $null = Invoke-KvTask report -Schedule '0 1 * * *' -TimeZone Europe/Berlin { } -Now
+        Restart-KvTask report -Confirm:$false
         Set-Content report.ps1 'exit 1'
         { ./4.ps1 } | Should -Throw -ErrorId 'KvTaskFailed*'
         (Get-KvTask report).State | Should -Be Failed

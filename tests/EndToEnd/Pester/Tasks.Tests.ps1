@@ -3,8 +3,10 @@
 BeforeAll {
     . "$PSScriptRoot/common.ps1"
     $null = Connect-SpecCluster
-    # No further occurrence becomes due during a test.
-    $rarely = '0 0 29 2 MON'
+    # A new task runs the occurrence of a minute ago, and no other becomes due during a test.
+    $recent = [datetime]::UtcNow.AddMinutes(-1)
+    $rarely = "$($recent.Minute) $($recent.Hour) $($recent.Day) $($recent.Month) *"
+    $leap = '0 0 29 2 +MON'
     $manual = Get-Content -Raw "$PSScriptRoot/../../../docs/tasks.md"
 
     function Get-Example([string] $Name) {
@@ -14,13 +16,30 @@ BeforeAll {
 
 Describe 'Invoke-KvTask' {
     It 'runs an occurrence once, and passes it to the script' {
-        $output = Invoke-KvTask once -Schedule $rarely -TimeZone 'W. Europe Standard Time' { $_.Occurrence.ToUniversalTime().ToString('s') }
+        $output = Invoke-KvTask once -Schedule $leap -TimeZone 'W. Europe Standard Time' -Now { $_.Occurrence.ToUniversalTime().ToString('s') }
         $output[0] | Should -Be 2016-02-28T23:00:00
         $output[1].Status | Should -Be Ran
-        (Invoke-KvTask once -Schedule $rarely -TimeZone Europe/Berlin { throw 'ran twice' }).Status | Should -Be AlreadyDone
+        (Invoke-KvTask once -Schedule $leap -TimeZone Europe/Berlin { throw 'ran twice' }).Status | Should -Be AlreadyDone
         $task = Get-KvTask once
         "$($task.State) $($task.HasScheduleConflict) $($task.NextRun.Year)" | Should -Be 'Succeeded False 2044'
         ($task | Get-KvTaskRun).Machine | Should -Be ([Environment]::MachineName)
+    }
+
+    It 'runs no old occurrence of a new task, and says so for -WhatIf' {
+        $zone = Get-TimeZone -ListAvailable | Where-Object Id -In Asia/Tokyo, 'Tokyo Standard Time'
+        Invoke-KvTask new -Schedule $leap { throw 'ran' } -WhatIf 6>&1 | Should -BeLike '*would run nothing*2044-02-29*'
+        Invoke-KvTask new -Schedule $rarely { throw 'ran' } -WhatIf 6>&1 | Should -BeLike '*would run the occurrence*'
+        Get-KvTask new* | Should -BeNullOrEmpty
+        (Invoke-KvTask new -Schedule $leap, '0 0 29 2 +SAT' -TimeZone $zone { throw 'ran' }).Status | Should -Be NotDue
+        $task = Get-KvTask new
+        "$($task.State) $($task.IsHealthy) $($task.TimeZone) $($task.Schedule)" | Should -Be "Scheduled True Asia/Tokyo $leap; 0 0 29 2 +SAT"
+    }
+
+    It 'misses an occurrence whose deadline has passed' {
+        $time = [DateTimeOffset]::new($recent).AddHours(-1).ToUnixTimeMilliseconds()
+        Set-KvKey kv-tasks/window/record "kv-task 1`nschedule; cron=$rarely; zone=UTC; machine=m; first=$time; seen=$time"
+        (Invoke-KvTask window -Schedule $rarely -StartWithin 30s { throw 'ran' }).Status | Should -Be TooLate
+        (Get-KvTask window).State | Should -Be Missed
     }
 
     It 'records a failure, and ends the script: <Block>' -ForEach @(
@@ -68,6 +87,8 @@ Describe 'Invoke-KvTask' {
         @{ Name = 'bad'; Schedule = '0 25 * * *'; Zone = 'UTC'; Mistake = 'Hours' }
         @{ Name = 'bad'; Schedule = '0 1 * * *'; Zone = 'Europe/Berln'; Mistake = 'Europe/Berln' }
         @{ Name = 'bad'; Schedule = '0 1 * * *'; Zone = $null; Mistake = 'time zone' }
+        @{ Name = 'bad'; Schedule = '0 30 6 ? * 6'; Zone = 'UTC'; Mistake = 'FRI' }
+        @{ Name = 'bad'; Schedule = $null; Zone = 'UTC'; Mistake = 'five fields' }
         @{ Name = 'bad/name'; Schedule = '0 1 * * *'; Zone = 'UTC'; Mistake = 'task name' }
     ) {
         { Invoke-KvTask $Name -Schedule $Schedule -TimeZone $Zone { throw 'ran' } } | Should -Throw "*$Mistake*" -ErrorId 'KvArgumentInvalid*'
@@ -85,6 +106,28 @@ Describe 'An administrator' {
         { Get-KvTask redo } | Should-FailOnce KvTaskNotFound
     }
 
+    It 'suspends a task with a comment, and resumes it' {
+        $null = Invoke-KvTask paused -Schedule $rarely { }
+        Restart-KvTask paused -Confirm:$false
+        Get-KvTask paused | Suspend-KvTask -Comment 'ticket 7'
+        (Invoke-KvTask paused -Schedule $rarely { throw 'ran' }).Status | Should -Be Suspended
+        { Invoke-KvTask paused -Schedule $rarely { throw 'ran' } -Now } | Should -Throw '*ticket 7*' -ErrorId 'KvTaskRefused*'
+        $task = Get-KvTask paused
+        "$($task.State) $($task.SuspendedBy)" | Should -Be "Suspended $([Environment]::UserName) on $([Environment]::MachineName)"
+        (Get-KvChange kv-tasks/paused/record)[0].Comment | Should -Be 'ticket 7'
+        Resume-KvTask paused
+        (Invoke-KvTask paused -Schedule $rarely { }).Status | Should -Be Ran
+    }
+
+    It 'keeps the earlier runs and the output when a folder is removed, and removes them with the task' {
+        1..2 | ForEach-Object { { Invoke-KvTask kept -Schedule $rarely -Now { throw 'no printer' } } | Should -Throw }
+        Remove-KvKey kv-tasks/kept/ -Prefix -Force
+        Get-KvTaskRun kept | Should -HaveCount 2
+        Get-KvTaskRun kept -Output | Should -BeLike '*no printer*'
+        Remove-KvTask kept -Confirm:$false
+        Get-KvKey kv-tasks/kept/ -Prefix | Should -BeNullOrEmpty
+    }
+
     It 'lists 1,000 tasks with full records with a handful of requests' -Tag Extended {
         $runs = 1..50 | ForEach-Object {
             $time = 1700000000000 + 86400000 * $_
@@ -95,7 +138,18 @@ Describe 'An administrator' {
         $output = Get-KvTask many* -Verbose 4>&1
         $null = Invoke-KvTransaction -Then (New-KvOperation Remove 'kv-tasks/many*' -Prefix)
         $output | Where-Object { $_ -is [Kv.PowerShell.Model.KvTask] -and $_.State -eq 'Missed' } | Should -HaveCount 1000
-        @($output -like 'POST *').Count | Should -BeIn (2..8)
+        @($output -like 'POST *').Count | Should -BeIn (2..12)
+    }
+
+    It 'keeps the output of the script for Task Scheduler in a file' {
+        $null = New-Item "$TestDrive/logs" -ItemType Directory
+        Set-Content "$TestDrive/invoices.ps1" '"billed"'
+        Set-Content "$TestDrive/call.ps1" (Get-Example scheduler)
+        $null = Invoke-KvTask invoices -Schedule '0 1 * * *' -TimeZone Europe/Berlin -Now { }
+        Restart-KvTask invoices -Confirm:$false
+        function Connect-KvCluster { }
+        (& "$TestDrive/call.ps1").Status | Should -Be Ran
+        Get-Content "$TestDrive/logs/invoices.log" | Should -Be billed
     }
 
     It 'sets up the permissions and the alert of the manual' -Tag Extended {

@@ -31,6 +31,9 @@ public sealed class OracleTests(OracleTests.Releases releases, ITestOutputHelper
             "The block compared numbers as text, so 9 was greater than 20.",
         ["Restart-KvNode keeps the flags of the previous start"] =
             "A restart silently turned off client certificates, the backup and the audit log.",
+        ["A new task runs only an occurrence of the last hour"] =
+            "A task that was installed on a Tuesday ran at once for a Sunday three weeks earlier.",
+        ["An idle kvctl task run prints nothing"] = "cron sent 288 mails a day.",
         ["Differences mask passwords in every column"] =
             "Selecting Before or After wrote the passwords to the log of a pipeline.",
     };

@@ -15,6 +15,8 @@ internal sealed class Release : IDisposable
     private static readonly Regex Varying =
         new("""\b[0-9a-f]{13,}\b|process=[^;]*; since=[^;]*|"revision":\d+""");
 
+    private static readonly RecentSchedule Schedule = new();
+
     private readonly string _directory;
     private readonly SingleServer _server;
     private readonly Dictionary<string, string> _environment;
@@ -29,6 +31,7 @@ internal sealed class Release : IDisposable
             ["PATH"] = $"{programs}/kvnode:{Environment.GetEnvironmentVariable("PATH")}",
             ["KVNODE"] = $"{programs}/kvnode/kvnode",
             ["KV_CLUSTER_HOME"] = Path.Combine(directory, "clusters"),
+            ["RECENT_SCHEDULE"] = Schedule.Cron,
             ["ETCDCTL_ENDPOINTS"] = server.Url,
             ["ETCDCTL_DIAL_TIMEOUT"] = "2m",
             ["ETCDCTL_COMMAND_TIMEOUT"] = "2m",
@@ -103,7 +106,16 @@ internal sealed class Release : IDisposable
         foreach (var row in keys.Kvs)
         {
             var lifetime = row.Lease == 0 ? "permanent" : "expiring";
-            Add(row.Key.ToStringUtf8(), $"{lifetime}: {row.Value.ToStringUtf8()}");
+            var (key, value) = (row.Key.ToStringUtf8(), row.Value.ToStringUtf8());
+            // Each release stores the runs of a task in its own format.
+            if (!value.StartsWith("kv-task ", StringComparison.Ordinal))
+            {
+                Add(key, $"{lifetime}: {value}");
+            }
+            else if (key.EndsWith("/record", StringComparison.Ordinal))
+            {
+                Add(key, "a record");
+            }
         }
 
         foreach (var path in Directory.GetFiles(folder, "*", SearchOption.AllDirectories))

@@ -28,7 +28,7 @@ web/port 80
 Set-KvKey web/backends/registered 10.0.0.2 -TimeToLive 1h
 Set-KvKey session/anna here -TimeToLive 1h
 $null = Lock-KvResource deploy -Owner ci -NoExpiry
-$null = Invoke-KvTask report -Schedule '@yearly' { }
+$null = Invoke-KvTask report -Schedule $env:RECENT_SCHEDULE { }
 
 # The history of a script begins with the revision of this key.
 Set-KvKey counter 9

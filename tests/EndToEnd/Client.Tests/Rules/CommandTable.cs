@@ -63,8 +63,10 @@ internal static class CommandTable
         Module("Use-KvLock $freeLock { }", OwnKeysOnly),
         Module($"Unlock-KvResource $ownedLock -Owner {Scene.LockOwner}", OwnKeysOnly),
         Module("Enter-KvElection $freeLock me", OwnKeysOnly),
-        Module("Invoke-KvTask $newTask -Schedule '@daily' -ScriptBlock { }", OwnKeysOnly),
+        Module("Invoke-KvTask $newTask -Schedule '@daily' -Now -ScriptBlock { }", OwnKeysOnly),
         Module("Restart-KvTask $finishedTask -Confirm:$false", OwnKeysOnly),
+        Module("Suspend-KvTask $finishedTask", OwnKeysOnly),
+        Module("Resume-KvTask $suspendedTask", OwnKeysOnly),
         Module("Remove-KvTask $finishedTask -Confirm:$false", OwnKeysOnly),
 
         Drive("New-Item kv:/$app/d -Value new", Create),
@@ -104,8 +106,10 @@ internal static class CommandTable
         new KvctlRow("txn", PutIfUnchanged) { Input = "value(\"$app/a\") = \"old\"\n\nput $app/a new\n\n\n" },
         new KvctlRow("lease revoke $lease", RemoveExpiring),
         new KvctlRow("lock $freeLock -- $program version", OwnKeysOnly),
-        new KvctlRow("task run $newTask --schedule=@daily -- $program version", OwnKeysOnly),
+        new KvctlRow("task run $newTask --schedule=@daily --now -- $program version", OwnKeysOnly),
         new KvctlRow("task restart $finishedTask", OwnKeysOnly),
+        new KvctlRow("task suspend $finishedTask", OwnKeysOnly),
+        new KvctlRow("task resume $suspendedTask", OwnKeysOnly),
         new KvctlRow("task remove $finishedTask", OwnKeysOnly),
 
         Library((kv, at, _) => kv.PutAsync(at.App + "/a", "new"), Put),

@@ -37,6 +37,7 @@ internal sealed record KvctlRow(string Text, Effect Effect) : Row("kvctl", Text,
             .Replace("$lease", $"{scene.Lease.Id:x}")
             .Replace("$freeLock", scene.FreeLock)
             .Replace("$newTask", scene.NewTask)
+            .Replace("$suspendedTask", scene.SuspendedTask)
             .Replace("$finishedTask", scene.FinishedTask)
             .Replace("$program", Tools.KvCtl);
     }

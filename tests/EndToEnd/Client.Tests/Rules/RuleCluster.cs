@@ -38,7 +38,8 @@ public sealed class RuleCluster : IAsyncLifetime
     {
         _cluster = await TestCluster.StartAsync(1, "--console=write", "--bcrypt-cost=4");
         await KvCtl.RunAsync(
-            $"--endpoints={Url}", "task", "run", "model", "--schedule=@daily", "--", Tools.KvCtl, "version");
+            $"--endpoints={Url}", "task", "run", "model", "--schedule=@daily", "--now", "--",
+            Tools.KvCtl, "version");
         await AddUsersAsync();
         Admin = Patient.Client($"Endpoints={Url};User=root;Password={Password}");
         _taskRecord = (await Admin.GetAsync("kv-tasks/model/record"))!.Value;

@@ -56,6 +56,8 @@ internal sealed class Scene(KvClient admin, string id, bool isAmongTasks)
 
     public string FinishedTask => id + "-job";
 
+    public string SuspendedTask => id + "-paused";
+
     /// <summary>The lease of the expiring keys.</summary>
     public KvLease Lease { get; private set; } = null!;
 
@@ -74,7 +76,8 @@ internal sealed class Scene(KvClient admin, string id, bool isAmongTasks)
         var releasedClaim = $"{App}/released/{Lease.Id:x}";
         var past = admin.Transaction()
             .Put(App + "/beat", "old", Lease).Put(App + "/session", "old", Lease)
-            .Put(releasedClaim, "", Lease).Put($"kv-tasks/{FinishedTask}/record", taskRecord);
+            .Put(releasedClaim, "", Lease).Put($"kv-tasks/{FinishedTask}/record", taskRecord)
+            .Put($"kv-tasks/{SuspendedTask}/record", $"{taskRecord}\nsuspension; at=1; author=anna");
         past = PastKeys.Aggregate(past, (all, one) => all.Put(Root + one.Key, one.Value));
         past = Neighbours.Aggregate(past, (all, name) => all.Put(Root + name, "old"));
         var deployment = admin.Transaction()
@@ -104,6 +107,7 @@ internal sealed class Scene(KvClient admin, string id, bool isAmongTasks)
     private static string TextOf(KvEntry entry) => entry.IsSecret ? Secret : entry.Value.ToString();
 
     private static bool IsOwn(KvEntry entry) => entry.Key.EndsWith("/record", StringComparison.Ordinal)
+        || entry.Key.EndsWith("/runs/0", StringComparison.Ordinal)
         || (entry.LeaseId != 0 && entry.Key.EndsWith($"/{entry.LeaseId:x}", StringComparison.Ordinal))
         || TextOf(entry).StartsWith("kv-lock;", StringComparison.Ordinal);
 }

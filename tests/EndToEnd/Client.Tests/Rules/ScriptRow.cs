@@ -28,6 +28,7 @@ internal sealed record ScriptRow(string Surface, string Text, Effect Effect) : R
             ["freeLock"] = scene.FreeLock,
             ["ownedLock"] = scene.OwnedLock,
             ["newTask"] = scene.NewTask,
+            ["suspendedTask"] = scene.SuspendedTask,
             ["finishedTask"] = scene.FinishedTask,
             ["file"] = file,
             ["plan"] = Path.ChangeExtension(file, "plan"),

@@ -185,6 +185,17 @@ public sealed class TaskRulesTests
     }
 
     [Fact]
+    public void The_occurrences_that_pass_during_a_slow_first_call_are_missed()
+    {
+        var call = new TaskCall("job", new(Nightly, "UTC"), 1, new());
+        var (began, now) = (Time("10 01:00"), Time("12 01:00"));
+
+        Store(TaskChanges.Start(_task, call, TaskRules.Decide(_task, call, began), lease: 1, began, now));
+
+        Assert.Equal("10 Interrupted, 11 Missed", Runs("12 01:00"));
+    }
+
+    [Fact]
     public void Moving_a_monthly_task_to_a_day_that_has_passed_does_not_run_it_again()
     {
         Call("01 01:00", "0 1 1 * *");

@@ -12,10 +12,6 @@ public sealed class TaskSimulationTests
     public void A_thousand_more_seeds_pass() => AssertPasses(first: 51, count: 1_000);
 
     [Fact]
-    public void The_occurrences_that_pass_during_a_slow_first_call_are_missed() =>
-        AssertPasses(first: 261, count: 1);
-
-    [Fact]
     public void A_seed_gives_the_same_trace_twice() =>
         Assert.Equal(TaskSimulator.Run(1, isTraced: true).Trace, TaskSimulator.Run(1, isTraced: true).Trace);
 

@@ -93,5 +93,5 @@ Restore-KvKey web/ -Revision $revision -Confirm:$false
 # exception: A command for many keys leaves out Kv's own keys
 # differs: kv-tasks/invoices/record
 $revision = (Get-KvKey counter).ModRevision
-Invoke-KvTask invoices -Schedule '@yearly' { Set-KvKey counter 10 }
+Invoke-KvTask invoices -Schedule $env:RECENT_SCHEDULE { Set-KvKey counter 10 }
 Restore-KvKey * -Prefix -Revision $revision -Confirm:$false

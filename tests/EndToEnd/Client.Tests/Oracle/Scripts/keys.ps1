@@ -242,9 +242,18 @@ $null = Lock-KvResource deploy -Owner other -NoExpiry
 Get-KvLock deploy | Where-Object IsHolder | Unlock-KvResource -Confirm:$false
 
 ## run and remove tasks
-Invoke-KvTask report -Schedule '@yearly' { Set-KvKey repeated yes }
-Invoke-KvTask cleanup -Schedule '@yearly' { Remove-KvKey job/ -Prefix -Force }
+Invoke-KvTask report -Schedule $env:RECENT_SCHEDULE { Set-KvKey repeated yes }
+Invoke-KvTask cleanup -Schedule $env:RECENT_SCHEDULE { Remove-KvKey job/ -Prefix -Force }
 Remove-KvTask report -Confirm:$false
+
+## install a task whose last occurrence was years ago
+# exception: A new task runs only an occurrence of the last hour
+# differs: leaped
+Invoke-KvTask leap -Schedule '0 0 * 2 MON#5' { Set-KvKey leaped yes }
+
+## give a task both a day of the month and a day of the week
+# now ends with: If both must match, write '0 4 13 * +5'
+Invoke-KvTask unlucky -Schedule '0 4 13 * 5' { }
 
 ## list the machines that are alive
 'a', 'b' | ForEach-Object { Set-KvKey alive/$_ $_ -TimeToLive 3m }

@@ -54,7 +54,12 @@ kvctl lock import --reason 'release 7' -- kvctl put imported yes
 kvctl lock deploy --owner ci --release
 
 ## run a task only once
-kvctl task run report --schedule @yearly -- kvctl put repeated yes
+kvctl task run report --schedule "$RECENT_SCHEDULE" -- kvctl put repeated yes
+
+## log a call of a task that is done
+# exception: An idle kvctl task run prints nothing
+# differs: ./task.log
+kvctl task run report --schedule "$RECENT_SCHEDULE" -- true >task.log
 
 ## end at a missing key
 # previous error: missing
