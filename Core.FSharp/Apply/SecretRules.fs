@@ -144,22 +144,29 @@ module internal SecretRules =
         else
             table.Keys.Keys |> Seq.filter isInside |> Seq.toArray
 
-    /// A renamed secret could return under its former name. So a version also leaves the history of
-    /// its other holders, as far as the caller may write them.
+    /// A renamed secret could return under its former name. So removed keys that share a version are
+    /// also cleared, as far as the caller may write them. A copy that still exists keeps its history.
     let private clear (auth: AuthState) (view: KeyspaceView) caller key rangeEnd table =
         let keys = keysIn key rangeEnd table
-        let ids = keys |> Seq.collect (fun key -> table.Keys[key].Keys) |> Seq.distinct
+        let waiting = Collections.Generic.Queue keys
+        let seen = Collections.Generic.HashSet<Guid>()
         let mutable rest = table
         let mutable destroyed = 0
 
-        for id in ids do
-            let isEarlier (holder: ReadOnlyMemory<byte>) =
-                currentId view holder <> id
-                && auth.CheckWrite(caller, holder, nothing) = StoreError.None
+        let isFormerName (holder: ReadOnlyMemory<byte>) =
+            currentId view holder = Guid.Empty
+            && auth.CheckWrite(caller, holder, nothing) = StoreError.None
 
-            for holder in Seq.filter isEarlier table.Versions[id].Holders do
-                rest <- SecretTable.release holder id rest
-                destroyed <- destroyed + 1
+        while waiting.Count > 0 do
+            let holder = waiting.Dequeue()
+
+            for id in (SecretTable.versionsOf holder rest).Keys do
+                if seen.Add id then
+                    table.Versions[id].Holders |> Seq.filter isFormerName |> Seq.iter waiting.Enqueue
+
+                if currentId view holder <> id then
+                    rest <- SecretTable.release holder id rest
+                    destroyed <- destroyed + 1
 
         struct (StoreError.None, ClearReply(view.Revision, keys.Length, destroyed) :> Reply, rest)
 

@@ -182,6 +182,17 @@ let ``a cleared version cannot return under the former name of a renamed secret`
     write store "b" 3
     store.Get<ClearReply>(clear "b" "") |> ignore
     Assert.Equal(StoreError.SecretUnavailable, store.Fail(set "a" 2))
+    Assert.Equal(StoreError.SecretUnavailable, store.Fail(set "a" 1))
+
+[<Fact>]
+let ``clearing a secret leaves the history of its copy`` () =
+    let store = rotated ()
+    store.Get<PutReply>(set "b" 2) |> ignore
+    write store "a" 3
+    write store "b" 4
+    store.Get<ClearReply>(clear "a" "") |> ignore
+    Assert.Equal<int>([ 2; 3; 4 ], versionsIn store)
+    store.Get<PutReply>(set "b" 2) |> ignore
 
 [<Fact>]
 let ``clearing a copy leaves the history of a secret that the user may not write`` () =
