@@ -105,6 +105,7 @@ internal static class OptionsLoader
                 warnings.Add($"a node with the variables of this shell would not start: {inShell}");
             }
 
+            EnvironmentSettings.RefuseMisspelled(environment, settings);
             // A folder with the settings, the key and the rules works wherever it is copied. Other paths follow etcd.
             return settings.ConvertAll(setting => setting.Flag.Name is FlagTable.ClusterKeyFile or FlagTable.IdentityFile
                 ? setting with { Text = Path.Combine(Path.GetDirectoryName(given.Text) ?? "", setting.Text) }

@@ -164,6 +164,10 @@ public sealed class ConfigFileTests : IDisposable
         Assert.Equal(
             $"unknown environment variable {name}; did you mean {meant}?",
             Assert.Throws<OptionsException>(() => OptionsLoader.Load([], variables)).Message);
+        File.WriteAllText(_path, "name: a");
+        string[] withFile = ["--config-file", _path];
+        var refusal = Assert.Throws<OptionsException>(() => OptionsLoader.Load(withFile, variables));
+        Assert.Contains(meant, refusal.Message, StringComparison.Ordinal);
     }
 
     [Theory]
