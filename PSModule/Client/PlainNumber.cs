@@ -10,8 +10,9 @@ internal static class PlainNumber
     /// <summary>From 2^53, a double cannot hold every integer.</summary>
     private const double ExactLimit = 9007199254740992;
 
-    /// <summary>A double reproduces every number with this many significant digits.</summary>
-    private const int DoubleDigits = 15;
+    /// <summary>How PowerShell converts a double to text. A double reproduces any 15 significant
+    /// digits.</summary>
+    private const string DoubleFormat = "G15";
 
     /// <summary>A result with at most this many significant digits contains no rounding error.</summary>
     private const int ShortDigits = 12;
@@ -24,7 +25,8 @@ internal static class PlainNumber
     private static readonly CultureInfo Culture = CultureInfo.InvariantCulture;
 
     /// <summary>Returns the long, BigInteger, double or decimal with this plain spelling, or null. A fraction
-    /// is a double if it fits, like a literal in a script: on .NET 11, 0.1d is less than 0.1.</summary>
+    /// is a double, like a literal in a script, because 0.1d is less than 0.1 on .NET 11. It is a decimal if
+    /// the double would lose digits, or if its text would have an exponent.</summary>
     public static object? Parse(string text)
     {
         var number = ParseAny(text);
@@ -33,7 +35,8 @@ internal static class PlainNumber
             return null;
         }
 
-        return number is decimal && DigitsOf(text) <= DoubleDigits ? double.Parse(text, Culture) : number;
+        var real = number is decimal ? double.Parse(text, Culture) : 0;
+        return number is decimal && real.ToString(DoubleFormat, Culture) == text ? real : number;
     }
 
     /// <summary>Removes the rounding error from the result of a calculation with a double, so that
@@ -61,6 +64,16 @@ internal static class PlainNumber
 
         return Math.Round(exact, places);
     }
+
+    /// <summary>Returns the operand for <see cref="Round"/>; null for a value whose calculations are
+    /// exact.</summary>
+    public static double? InexactOperand(object? value) => value switch
+    {
+        double real => real,
+        // A script adds its literals as doubles.
+        decimal fraction when DigitsOf(Format(fraction)!) <= ShortDigits => (double)fraction,
+        _ => null,
+    };
 
     /// <summary>True for a number in any spelling, such as 007 or 1.10.</summary>
     public static bool IsNumeric(string text) => ParseAny(text) is not null;

@@ -204,7 +204,8 @@ public sealed class UpdateKvKeyCommand : KvConnectedCommandBase, ICommented
             return result;
         }
 
-        var plain = PlainNumber.Format(old is double operand ? PlainNumber.Round(result, operand) : result);
+        var plain = PlainNumber.Format(
+            PlainNumber.InexactOperand(old) is { } operand ? PlainNumber.Round(result, operand) : result);
         if (plain is null && result is double && old is not null)
         {
             throw KvValueException.InvalidArgument(

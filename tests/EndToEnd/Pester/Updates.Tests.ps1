@@ -53,6 +53,8 @@ Describe 'Update-KvKey' {
         @{ Before = '1.5'; After = '2'; Change = { $_ + 0.5 } }
         @{ Before = '0.1'; After = '0.3'; Change = { $_ + 0.2 } }
         @{ Before = '0.1'; After = '0.3'; Change = { [decimal] $_ + 0.2d } }
+        @{ Before = '0.00001'; After = 'v0.00001'; Change = { "v$_" } }
+        @{ Before = '0.00001'; After = '0.00003'; Change = { $_ + 0.00002 } }
         @{ Before = '100.1'; After = '0.1'; Change = { $_ - 100 } }
         @{ Before = '19.99'; After = '21.989'; Change = { $_ * 1.1 } }
         @{ Before = '0.3'; After = '0'; Change = { $_ - 0.1 - 0.2 } }
