@@ -54,6 +54,12 @@ internal sealed record KeyWrite(byte[] Key, byte[] Value, string? SecretType = n
 
     private static KeyWrite Secret(byte[] key, byte[] bytes, bool isText)
     {
+        if (bytes.Length == 0)
+        {
+            throw KvValueException.InvalidArgument(Printable.Line(
+                $"The secret for '{KvText.Decode(key)}' is empty. Check that its variable is set."));
+        }
+
         var isUtf8 = isText && KvText.IsText(KvText.Decode(bytes));
         return new(key, bytes, isUtf8 ? SecretValues.Text : SecretValues.Bytes);
     }

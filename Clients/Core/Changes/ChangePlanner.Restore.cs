@@ -135,7 +135,7 @@ internal sealed partial class ChangePlanner
         if (change.IsFragment)
         {
             return $"Revision {undo.Revision} is one of the items that were piped to a drive's command, and "
-                + "the revisions of the other items are unknown.";
+                + "the revisions of the other items are unknown. So an undo would revert only this item.";
         }
 
         var outside = differences.Select(one => one.Key).FirstOrDefault(key => !undo.Listed.Contains(key));

@@ -64,6 +64,13 @@ internal sealed partial class ChangePlanner
         var (from, to, _) = renaming;
         var rows = sources.RowsIn(KeyBytes.PrefixRange(from))
             .Where(row => renaming.Filter?.Invoke(row.Key) != false).ToList();
+        if (rows.Count == 0)
+        {
+            var message = $"No key below '{KvText.Decode(from)}' is selected. If that is expected, check "
+                + "for keys first.";
+            throw client.Fail(FailureKind.KeyNotFound, RpcCode.NotFound, message);
+        }
+
         if (transfer.MaySplit && to.Length > from.Length
             && rows.Find(row => KeyBytes.Begins(row.Key, to)) is { } inner)
         {

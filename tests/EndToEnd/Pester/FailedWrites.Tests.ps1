@@ -17,6 +17,8 @@ Describe 'A failed write' {
         'Invoke-KvTransaction (New-KvOperation Put a 1 -LeaseId 77)'
         'New-KvOperation Put a $null'
         'New-KvCompare a -Value $null'
+        'Copy-KvKey mistyped/ backup/ -Prefix'
+        'Set-KvKey password "$env:KV_UNSET" -Secret'
         'Save-KvSnapshot $taken'
         'Restore-KvSnapshot $taken -DataDirectory "$taken.kv"'
         'Export-KvProfile $taken'

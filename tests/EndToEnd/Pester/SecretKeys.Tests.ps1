@@ -28,7 +28,7 @@ Describe 'A secret' {
         $read = Get-KvSecret ${app}login
         $read | Should -BeOfType securestring
         [Net.NetworkCredential]::new('', $read).Password | Should -BeExactly $plain
-        foreach ($text in '', "t$([char] 0xe4)`0xt`n") {
+        foreach ($text in ' ', "t$([char] 0xe4)`0xt`n") {
             Set-KvKey ${app}text $text -Secret
             Get-KvSecret ${app}text | Set-KvKey ${app}again
             Get-KvSecret ${app}text, ${app}again -AsPlainText | Should -BeExactly $text, $text
