@@ -43,6 +43,13 @@ public sealed class SecretLeakTests : IDisposable
             Export-KvKey with.jsonl -Prefix app/ -IncludeSecrets
             Import-KvKey with.jsonl
             Invoke-KvTask module -Schedule '* * * * *' { $null = Get-KvSecret app/Module -AsPlainText }
+            $vault = @{ VaultName = 'kv'; AdditionalParameters = @{ Endpoint = $env:ENDPOINTS; Verbose = $true } }
+            foreach ($version in 'first', 'second') {
+                & (Get-Module Kv) Kv.Extension\Set-Secret -Name vaulted -Secret "$env:MARK $version" @vault
+            }
+            $vaulted = & (Get-Module Kv) Kv.Extension\Get-Secret -Name vaulted @vault
+            if ($vaulted -ne "$env:MARK second") { throw 'The vault has lost its secret.' }
+            & (Get-Module Kv) Kv.Extension\Remove-Secret -Name vaulted @vault
             Save-KvSnapshot module.db
             $refused = @(
                 { Set-KvKey app/Module "$env:MARK plain" }

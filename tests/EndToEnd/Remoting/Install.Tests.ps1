@@ -16,6 +16,7 @@ Describe 'One machine' {
         Copy-Program a
         $null = Install-KvCluster short $machine -Credential $root -PreferredLeader a | Connect-KvCluster
         (Get-KvMember).LeaderPriority | Should -Be 1
+        Set-KvKey password hunter2 -Secret
         Set-KvKey greeting hello
         $start = Get-Start a
         $folder = '/var/lib/kvnode/data/update-snapshots'
@@ -31,6 +32,7 @@ Describe 'One machine' {
         "$env:MACHINES/a/etc/kvnode/kvnode.yaml" | Should -FileContentMatch '^max-txn-ops: 200'
         $null = $cluster | Connect-KvCluster -Credential $root
         Assert-Cluster a
+        Get-KvSecret password -AsPlainText | Should -Be hunter2
         (Get-KvMember).LeaderPriority | Should -Be 0
     }
 }

@@ -79,6 +79,9 @@ public sealed class ClusterKeyTests : IAsyncLifetime
         using var watch = ServerProcess.Start(
             "curl", Words($$$"""-sN --noproxy * {{{Old}}} {{{kept[0].ClientUrl}}}/v3/watch -d {"create_request":{"key":"aw=="}}"""));
         await watch.WhenLoggedAsync("created");
+        var stored = await KvCtl.TryWithInputAsync(
+            "hunter2", Words($"--endpoints {kept[0].ClientUrl} --cacert @ca.crt secret put password"));
+        Assert.Equal("", stored.Error);
 
         foreach (var (step, pairs) in new[] { ("add", 2), ("swap", 2), ("drop", 1) })
         {
@@ -101,6 +104,8 @@ public sealed class ClusterKeyTests : IAsyncLifetime
             async () => (await Command.TryAsync(Tools.EtcdCtl, Words($"--endpoints {kept[0].ClientUrl} --cacert @ca.crt put k secret"))).ExitCode == 0,
             "the members have reconnected");
         Assert.Equal("k\nsecret\n", await CtlAsync(kept[1], "get k"));
+        var reading = Words($"--endpoints {kept[1].ClientUrl} --cacert @ca.crt secret get password");
+        Assert.Equal("hunter2", await KvCtl.RunAsync(reading));
         Assert.Equal("", await CtlAsync(lost, "--cacert @first/ca.crt get k --consistency s"));
         Assert.Equal("640\n", await RunAsync("stat", "-c %a @kv.key"));
         Assert.DoesNotContain("readable by all", kept[0].Process!.Log, StringComparison.Ordinal);
