@@ -7,9 +7,6 @@ namespace Kv.Ctl.Commands;
 
 internal sealed class LockCommand : CtlCommand
 {
-    /// <summary>After the lock's key is deleted, the next holder may already be running.</summary>
-    private static readonly TimeSpan GraceMax = TimeSpan.FromSeconds(5);
-
     private readonly Flag<long> _life = Flag.Number("ttl", "Seconds after which the lock is released if kvctl or its connection fails.", 10);
     private readonly Flag<string> _reason = Flag.Text("reason", "Why you need the lock, for those who wait.");
     private readonly Flag<long> _limit =
@@ -39,7 +36,7 @@ internal sealed class LockCommand : CtlCommand
         runs, and the exit code is the program's. ETCD_LOCK_KEY and ETCD_LOCK_REV are in its environment.
         The program reads kvctl's standard input.
         If the lock is lost, the program and all processes that it has started are ended, and the exit code
-        is 1. On Linux, they get SIGTERM first, and also end when kvctl is killed.
+        is 1. On Linux, they get SIGTERM first. On Linux and Windows, they also end when kvctl is killed.
         With --owner, nothing renews the lock. Any client can resume or release it under the owner's name.
         """;
 
@@ -80,19 +77,6 @@ internal sealed class LockCommand : CtlCommand
         {
             await claim.ReleaseAsync(queue.Client.Options.Timeout);
         }
-    }
-
-    /// <summary>Runs a program that must end before a claim expires, and returns its exit code.</summary>
-    /// <param name="end">Ends the program and its descendants.</param>
-    public static Task<int> RunGuardedAsync(
-        string[] program, IReadOnlyDictionary<string, string> variables, Claim claim, CancellationToken end)
-    {
-        var life = claim.Keeper!.TimeToLive;
-        // Half of the time between the loss and the end of the lease remains for SIGKILL.
-        var grace = Durations.Min((life - LeaseState.SafeLife(life)) / 2, GraceMax);
-        return OperatingSystem.IsLinux()
-            ? LockGuard.RunAsync(program, variables, grace, end)
-            : Subprocess.RunAsync(program, variables, hasInput: true, end);
     }
 
     public static RangeResponse ResponseOf(Claim claim) =>
@@ -211,7 +195,7 @@ internal sealed class LockCommand : CtlCommand
             ["ETCD_LOCK_KEY"] = claim.Row.Key.ToWire().ToStringUtf8(),
             ["ETCD_LOCK_REV"] = $"{claim.Header.Revision}",
         };
-        var running = RunGuardedAsync(program, variables, claim, end.Token);
+        var running = LockProgram.RunAsync(program, variables, claim, end.Token, CancellationToken.None);
         var lost = claim.WhenLostAsync(end.Token);
         var isLost = await Task.WhenAny(running, lost) == lost;
         await end.CancelAsync();

@@ -5,35 +5,50 @@ using System.Runtime.Versioning;
 
 namespace Kv.Ctl.Commands;
 
-/// <summary>All descendants of a <see cref="LockGuard"/>.</summary>
-/// <param name="programId">The only child that the guard has started.</param>
-/// <param name="exit">Completes when that child has ended.</param>
+/// <summary>The descendants of the current process, which adopts their orphans.</summary>
 [SupportedOSPlatform("linux")]
-internal sealed partial class ProcessTree(int programId, Task exit)
+internal sealed partial class ProcessTree : IDisposable
 {
     private const int SigKill = 9;
     private const int SigTerm = 15;
     private const int NoHang = 1;
+    private const int SetChildSubreaper = 36;
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(20);
 
-    /// <summary>A process of another user, or one that waits for a disk, can outlast SIGKILL.</summary>
-    private static readonly TimeSpan KillLimit = TimeSpan.FromSeconds(10);
+    /// <summary>Children that are older than the tree, such as those of a shell that kvctl has
+    /// replaced.</summary>
+    private readonly int[] _strangers;
 
-    /// <summary>Sends SIGTERM to all descendants, and SIGKILL to those that remain after a time.</summary>
-    /// <exception cref="CtlException">Some processes cannot be ended.</exception>
-    public async Task EndAsync(TimeSpan grace)
+    private ProcessTree(int[] strangers) => _strangers = strangers;
+
+    /// <summary>A child that .NET has started, and a task that completes when that child has ended.</summary>
+    public (int Id, Task Exit)? Program { get; set; }
+
+    public static ProcessTree Adopt()
     {
-        var clock = Stopwatch.StartNew();
-        Terminate();
+        // If an emulator refuses this, the tree still has the descendants whose parents are alive.
+        _ = SetProcessFlag(SetChildSubreaper, 1, 0, 0, 0);
+        var children = ReadProcesses().Where(process => process.Parent == Environment.ProcessId);
+        return new([.. children.Select(process => process.Id)]);
+    }
+
+    public void Dispose() => _ = SetProcessFlag(SetChildSubreaper, 0, 0, 0, 0);
+
+    /// <summary>Waits until all descendants have ended, and kills those that remain at a deadline.</summary>
+    /// <exception cref="CtlException">Some processes cannot be ended.</exception>
+    public async Task EndAsync(Task deadline)
+    {
+        var killing = new Stopwatch();
         while (Find() is { Count: > 0 } left)
         {
-            if (clock.Elapsed >= grace)
+            if (deadline.IsCompleted)
             {
+                killing.Start();
                 left.ForEach(id => _ = Kill(id, SigKill));
             }
 
-            if (clock.Elapsed >= grace + KillLimit)
+            if (killing.Elapsed >= LockProgram.KillLimit)
             {
                 throw new CtlException(
                     ExitCode.Error, $"cannot stop these processes of the lock: {string.Join(' ', left)}");
@@ -44,8 +59,10 @@ internal sealed partial class ProcessTree(int programId, Task exit)
         }
     }
 
-    /// <summary>Sends SIGTERM to all descendants.</summary>
-    public void Terminate() => Find().ForEach(id => _ = Kill(id, SigTerm));
+    /// <summary>Sends SIGTERM to descendants.</summary>
+    public void Terminate(Unreached who) => Find()
+        .FindAll(id => who == Unreached.All || GroupOf(id) != GroupOf(0))
+        .ForEach(id => _ = Kill(id, SigTerm));
 
     /// <summary>Removes the adopted processes that have ended.</summary>
     public void ReapOrphans() => Reap(Find());
@@ -87,6 +104,12 @@ internal sealed partial class ProcessTree(int programId, Task exit)
     [LibraryImport("libc", EntryPoint = "kill")]
     private static partial int Kill(int id, int signal);
 
+    [LibraryImport("libc", EntryPoint = "getpgid")]
+    private static partial int GroupOf(int id);
+
+    [LibraryImport("libc", EntryPoint = "prctl")]
+    private static partial int SetProcessFlag(int option, nint value, nint third, nint fourth, nint fifth);
+
     [LibraryImport("libc", EntryPoint = "waitpid")]
     private static partial int Wait(int id, nint status, int options);
 
@@ -95,7 +118,8 @@ internal sealed partial class ProcessTree(int programId, Task exit)
     private List<int> Find()
     {
         var children = ReadProcesses().ToLookup(process => process.Parent, process => process.Id);
-        List<int> found = [.. children[Environment.ProcessId].Union(exit.IsCompleted ? [] : [programId])];
+        int[] running = Program is { Exit.IsCompleted: false, Id: var id } ? [id] : [];
+        List<int> found = [.. children[Environment.ProcessId].Except(_strangers).Union(running)];
         var known = found.ToHashSet();
         for (var at = 0; at < found.Count; at++)
         {
@@ -108,7 +132,7 @@ internal sealed partial class ProcessTree(int programId, Task exit)
     /// <summary>.NET needs the exit code of the program, and reaps no other process.</summary>
     private void Reap(List<int> ids)
     {
-        foreach (var id in ids.Where(id => id != programId))
+        foreach (var id in ids.Where(id => id != Program?.Id))
         {
             _ = Wait(id, 0, NoHang);
         }

@@ -3,13 +3,15 @@ using Kv.Node.Platform;
 
 namespace Kv.Ctl.Commands;
 
-/// <summary>Turns Ctrl+C and SIGTERM into a cancellation, so that a command can release what it holds.</summary>
+/// <summary>Turns Ctrl+C, SIGTERM and SIGHUP into a cancellation, so that a command can release what it
+/// holds. Under nohup, SIGHUP stays ignored.</summary>
 internal sealed class StopSignal : IDisposable
 {
     private readonly CancellationTokenSource _source = new();
     private readonly PosixSignalRegistration[] _signals;
 
-    public StopSignal() => _signals = [Register(PosixSignal.SIGINT), Register(PosixSignal.SIGTERM)];
+    public StopSignal() => _signals =
+        [Register(PosixSignal.SIGINT), Register(PosixSignal.SIGTERM), Register(PosixSignal.SIGHUP)];
 
     public CancellationToken Token => _source.Token;
 

@@ -10,12 +10,18 @@ internal static class Subprocess
     /// <summary>Runs a program with additional environment variables, and returns its exit code.</summary>
     /// <param name="program">The program and its arguments.</param>
     /// <param name="hasInput">Whether the program may read kvctl's standard input.</param>
-    /// <param name="terminate">Kills the program and its descendants, except for orphans.</param>
     /// <exception cref="CtlException">The program cannot be started.</exception>
     public static async Task<int> RunAsync(
-        string[] program, IReadOnlyDictionary<string, string> variables, bool hasInput, CancellationToken terminate = default)
+        string[] program, IReadOnlyDictionary<string, string> variables, bool hasInput)
     {
         using var process = Start(program, variables, hasInput);
+        return await WaitAsync(process, CancellationToken.None);
+    }
+
+    /// <summary>Returns the exit code of a program.</summary>
+    /// <param name="terminate">Kills the program and its descendants, except for orphans.</param>
+    public static async Task<int> WaitAsync(Process process, CancellationToken terminate)
+    {
         using var terminating = terminate.Register(() => process.Kill(entireProcessTree: true));
         await process.WaitForExitAsync(CancellationToken.None);
         return process.ExitCode;

@@ -1,3 +1,5 @@
+using Kv.Node.Platform;
+
 namespace Kv.Ctl.Commands;
 
 /// <summary>Runs the program of a task.</summary>
@@ -8,24 +10,18 @@ internal static class TaskProgram
     {
         try
         {
-            Subprocess.Require(program[0]);
+            ProgramNotStartedException.Wrap(() => Subprocess.Require(program[0]));
+            using var tap = ErrorTap.TryStart(turn.Output.Add);
+            var code = await LockProgram.RunAsync(
+                program, turn.VariablesOf(name), turn.Claim, turn.Claim.Keeper!.Ended, ended);
+            if (code != 0)
+            {
+                throw new CtlException((ExitCode)code, $"exit status {code}");
+            }
         }
-        catch (CtlException problem)
+        catch (ProgramNotStartedException problem)
         {
             throw new TaskNotStartedException(problem.Message, problem);
-        }
-
-        var variables = new Dictionary<string, string>
-        {
-            ["KV_TASK_NAME"] = name,
-            ["KV_TASK_OCCURRENCE"] = TaskTimes.Show(turn.Run.Occurrence),
-            ["KV_TASK_ATTEMPT"] = $"{turn.Run.Attempt}",
-            ["ETCD_LOCK_KEY"] = KvText.Decode(turn.Claim.Row.Key),
-        };
-        var code = await LockCommand.RunGuardedAsync(program, variables, turn.Claim, ended);
-        if (code != 0)
-        {
-            throw new CtlException((ExitCode)code, $"exit status {code}");
         }
     }
 }
