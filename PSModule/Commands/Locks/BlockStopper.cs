@@ -47,6 +47,16 @@ internal sealed class BlockStopper : IDisposable
 
     public bool HasStopped { get; private set; }
 
+    /// <summary>Returns the ids of the programs in the block's pipelines, on any thread.</summary>
+    public int[] FindPrograms()
+    {
+        lock (_stack.Gate)
+        {
+            var programs = PipelinesBelow(int.MaxValue).SelectMany(Engine.PipelineStack.ProgramsOf);
+            return [.. programs.Select(IdOf).OfType<int>()];
+        }
+    }
+
     public void Dispose()
     {
         _commands.PreCommandLookupAction -= OnCommand;
@@ -144,6 +154,19 @@ internal sealed class BlockStopper : IDisposable
             {
                 _stack.Pop();
             }
+        }
+    }
+
+    private static int? IdOf(System.Diagnostics.Process program)
+    {
+        try
+        {
+            return program.Id;
+        }
+        catch (InvalidOperationException)
+        {
+            // The program has not started yet, or PowerShell has disposed it.
+            return null;
         }
     }
 

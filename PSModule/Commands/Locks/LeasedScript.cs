@@ -1,8 +1,10 @@
 using System;
+using System.ComponentModel;
 using System.Diagnostics;
 using System.Linq;
 using System.Management.Automation;
 using System.Management.Automation.Language;
+using System.Runtime.InteropServices;
 using System.Threading;
 using System.Threading.Tasks;
 using Kv.PowerShell.Errors;
@@ -19,10 +21,6 @@ internal sealed class LeasedScript(KvCommandBase owner, Func<bool> isLost, Func<
 {
     private const string Call = "$_ = $args[1]; & $args[0] $args[1]";
 
-    /// <summary>By default, PowerShell continues after a cmdlet's error. Outside of a try block, it also
-    /// continues after errors such as an unknown command.</summary>
-    private const string StrictCall = "$ErrorActionPreference = 'Stop'; try { " + Call + " } catch { throw }";
-
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
 
@@ -30,9 +28,6 @@ internal sealed class LeasedScript(KvCommandBase owner, Func<bool> isLost, Func<
 
     /// <summary>Returns false if it must be called again. Null unless the script is running.</summary>
     private Func<bool>? _handleLoss;
-
-    /// <summary>Whether the first error ends a script that stops on a loss.</summary>
-    public bool EndsAtErrors { get; init; }
 
     /// <summary>Call this before taking the lock or lease for a script that must be stoppable.</summary>
     /// <exception cref="KvValueException">This PowerShell lacks a member that stopping needs.</exception>
@@ -46,7 +41,7 @@ internal sealed class LeasedScript(KvCommandBase owner, Func<bool> isLost, Func<
     {
         if (stopsOnLoss)
         {
-            RunUntilLost(script, argument);
+            RunUntilLost([ScriptBlock.Create(Call), script, argument], new());
             return;
         }
 
@@ -78,15 +73,20 @@ internal sealed class LeasedScript(KvCommandBase owner, Func<bool> isLost, Func<
         }
     }
 
-    private void RunUntilLost(ScriptBlock script, object argument)
+    /// <param name="call">A script block, followed by its arguments.</param>
+    /// <param name="variables">Apply to the script, but not to the commands that receive its output.</param>
+    public void RunUntilLost(object[] call, TemporaryVariables variables)
     {
         using var stopper = new BlockStopper(owner.SessionState.InvokeCommand);
-        object[] call = [ScriptBlock.Create(EndsAtErrors ? StrictCall : Call), script, argument];
-        object[] output = [new CmdletInfo("Write-KvOutput", typeof(OutputCommand)), stopper];
+        using var tie = TieProgramsToShell();
+        Action<Action> pass = write => stopper.Write(() => variables.Without(write));
+        object[] output = [new CmdletInfo("Write-KvOutput", typeof(OutputCommand)), pass];
+        Action? poll = tie is ShellWatchdog watchdog ? () => watchdog.Watch(stopper.FindPrograms()) : null;
         try
         {
             // With a pipe, PowerShell would also wait for the services that the script's programs start.
-            Run(Downstream.Exists(owner) ? [call, output] : [call], stopper.TryStop);
+            object[][] commands = Downstream.Exists(owner) ? [call, output] : [call];
+            variables.With(() => Run(commands, stopper.TryStop, poll));
         }
         catch (PipelineStoppedException) when (stopper.HasStopped && !owner.Stop.IsCancellationRequested)
         {
@@ -102,10 +102,28 @@ internal sealed class LeasedScript(KvCommandBase owner, Func<bool> isLost, Func<
         }
     }
 
+    /// <summary>Returns an object until whose disposal the script's programs end with the shell. macOS has no
+    /// means for that.</summary>
+    private IDisposable? TieProgramsToShell()
+    {
+        try
+        {
+            return NodeProcess.IsWindows ? new ShellJob()
+                : RuntimeInformation.IsOSPlatform(OSPlatform.Linux) ? new ShellWatchdog()
+                : null;
+        }
+        catch (Win32Exception problem)
+        {
+            owner.WriteWarning(
+                $"If this shell is killed, the programs of the script keep running: {problem.Message}");
+            return null;
+        }
+    }
+
     /// <summary>Builds a pipeline from commands, each followed by its arguments. They are constants of the
     /// syntax tree, because Constrained Language Mode allows no variables in a steppable pipeline. Every
     /// script block still runs in its own language mode.</summary>
-    private static SteppablePipeline Compose(object[][] commands)
+    public static SteppablePipeline Compose(object[][] commands)
     {
         var extent = ScriptBlock.Create(Call).Ast.Extent;
         var calls = commands
@@ -117,7 +135,7 @@ internal sealed class LeasedScript(KvCommandBase owner, Func<bool> isLost, Func<
             .GetSteppablePipeline(CommandOrigin.Internal);
     }
 
-    private void Run(object[][] commands, Func<bool> handleLoss)
+    private void Run(object[][] commands, Func<bool> handleLoss, Action? poll = null)
     {
         using var pipeline = Compose(commands);
         using var ended = new ManualResetEventSlim();
@@ -125,7 +143,7 @@ internal sealed class LeasedScript(KvCommandBase owner, Func<bool> isLost, Func<
 
         // The script may block the thread pool.
         var monitor = Task.Factory.StartNew(
-            () => Monitor(ended),
+            () => Monitor(ended, poll),
             CancellationToken.None,
             TaskCreationOptions.LongRunning,
             TaskScheduler.Default);
@@ -147,11 +165,12 @@ internal sealed class LeasedScript(KvCommandBase owner, Func<bool> isLost, Func<
         }
     }
 
-    private void Monitor(ManualResetEventSlim ended)
+    private void Monitor(ManualResetEventSlim ended, Action? poll)
     {
         var (checking, sinceCheck) = (Task.CompletedTask, Stopwatch.StartNew());
         while (!ended.Wait(PollInterval) && !owner.Stop.IsCancellationRequested)
         {
+            poll?.Invoke();
             if (isLost())
             {
                 HandleLoss();
@@ -172,9 +191,9 @@ internal sealed class LeasedScript(KvCommandBase owner, Func<bool> isLost, Func<
         public PSObject? InputObject { get; set; }
 
         [Parameter(Position = 0)]
-        public object? Stopper { get; set; }
+        public object? Pass { get; set; }
 
         protected override void ProcessRecord() =>
-            ((BlockStopper)PSObject.AsPSObject(Stopper).BaseObject).Write(() => WriteObject(InputObject));
+            ((Action<Action>)PSObject.AsPSObject(Pass).BaseObject)(() => WriteObject(InputObject));
     }
 }

@@ -10,6 +10,9 @@ internal static class UnixNative
     public const int Terminate = 15;
     public const int KillNow = 9;
 
+    /// <summary>X_OK.</summary>
+    public const int MayExecute = 1;
+
     /// <summary>Mode 755.</summary>
     public const uint ExecutableMode = 0x1ED;
 
@@ -24,6 +27,10 @@ internal static class UnixNative
 
     [DllImport("libc", EntryPoint = "kill", SetLastError = true)]
     public static extern int Signal(int pid, int signal);
+
+    /// <summary>Returns zero if the user has a permission. The path ends with a zero.</summary>
+    [DllImport("libc", EntryPoint = "access")]
+    public static extern int Access(byte[] path, int permission);
 
     [DllImport("libc", EntryPoint = "chmod", SetLastError = true, CharSet = CharSet.Ansi, BestFitMapping = false, ThrowOnUnmappableChar = true)]
     public static extern int ChangeMode([MarshalAs(UnmanagedType.LPStr)] string path, uint mode);

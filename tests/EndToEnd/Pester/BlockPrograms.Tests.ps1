@@ -3,23 +3,12 @@
 BeforeAll {
     . "$PSScriptRoot/common.ps1"
     $connection = Connect-SpecCluster
-
-    # Returns the command line that runs a script file in this version of PowerShell.
-    function Get-ShellCommand([string] $File) {
-        $shell = (Get-Process -Id $PID).Path
-        $shell
-        if ((Split-Path -Leaf $shell) -like 'dotnet*') { [Environment]::GetCommandLineArgs()[0] }
-        '-NoProfile', '-File', $File
-    }
-
-    # A process that has ended but was not yet collected by its parent has no path.
-    function Get-Running([int[]] $Id) { Get-Process -Id $Id -ErrorAction Ignore | Where-Object Path }
 }
 
 Describe 'A lost lock' -Tag Extended {
     It 'kills the child of a wrapper script' {
         Set-Content $TestDrive/child.ps1 '$PID; Start-Sleep 600'
-        $child = (Get-ShellCommand "$TestDrive/child.ps1" | ForEach-Object { "`"$_`"" }) -join ' '
+        $child = (Get-SpecShell "$TestDrive/child.ps1" | ForEach-Object { "`"$_`"" }) -join ' '
         $wrapper = Join-Path $TestDrive wrapper.cmd
         if ($IsWindows) { Set-Content $wrapper "@$child" }
         else { Set-Content $wrapper '#!/bin/sh', $child, 'exit 0'; chmod +x $wrapper }
@@ -46,7 +35,7 @@ Describe 'The programs of a block' -Tag Extended, Linux {
             "`$null = Connect-KvCluster $($connection.Endpoint[0])"
             "function work { sh -c 'sleep 600 & echo `$! > $TestDrive/service.pid' }"
             $_)
-        $shell = [Diagnostics.Process]::Start('env', [string[]] (Get-ShellCommand "$TestDrive/starter.ps1"))
+        $shell = [Diagnostics.Process]::Start('env', [string[]] (Get-SpecShell "$TestDrive/starter.ps1"))
         try { Wait-Spec { $shell.HasExited } }
         finally {
             $shell.Kill()
@@ -68,7 +57,7 @@ Describe 'The programs of a block' -Tag Extended, Linux {
             "function work { sh -c 'sleep 600 & echo `$`$ `$! >> $log; wait' }"
             $Statement)
         # The tests may run with SIGHUP ignored, which the shell would inherit.
-        $shell = [Diagnostics.Process]::Start('env', [string[]] (@('--default-signal=HUP') + (Get-ShellCommand "$TestDrive/holder.ps1")))
+        $shell = [Diagnostics.Process]::Start('env', [string[]] (@('--default-signal=HUP') + (Get-SpecShell "$TestDrive/holder.ps1")))
         try {
             Wait-Spec { Get-Content $log -ErrorAction Ignore }
             sh -c "kill -$Signal $($shell.Id)"

@@ -107,6 +107,17 @@ function Invoke-Shell([string] $Command) {
     & $shell @arguments -NoProfile -Command ("$(Get-TimeLimitScript)$Command" -replace '(\\*)"', '$1$1\"')
 }
 
+# Returns the command line that runs a script file in this version of PowerShell.
+function Get-SpecShell([string] $File) {
+    $shell = (Get-Process -Id $PID).Path
+    $shell
+    if ((Split-Path -Leaf $shell) -like 'dotnet*') { [Environment]::GetCommandLineArgs()[0] }
+    '-NoProfile', '-File', $File
+}
+
+# A process that has ended but was not yet collected by its parent has no path.
+function Get-Running([int[]] $Id) { Get-Process -Id $Id -ErrorAction Ignore | Where-Object Path }
+
 # True if a program listens on this local port.
 function Test-Port([int] $Port) {
     try { [System.Net.Sockets.TcpClient]::new('127.0.0.1', $Port).Dispose(); $true } catch [System.Net.Sockets.SocketException] { $false }
