@@ -11,8 +11,7 @@ namespace Kv.Ctl.Tests;
 [SupportedOSPlatform("linux")]
 public sealed class TaskProgramTests(TwoStores servers) : IDisposable
 {
-    /// <summary>One recent occurrence, after which no other becomes due during the tests.</summary>
-    private static readonly string Schedule = $"--schedule={DateTime.UtcNow.AddMinutes(-2):m H} * * *";
+    private static readonly string Schedule = $"--schedule={new RecentSchedule().Cron}";
 
     private readonly Cli _ctl = new(servers.KvUrl);
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory();
