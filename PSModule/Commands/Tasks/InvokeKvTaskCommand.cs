@@ -6,7 +6,9 @@ using Kv.PowerShell.Model;
 namespace Kv.PowerShell.Commands;
 
 /// <summary>Runs the due occurrence of a scheduled task, unless another machine does.</summary>
-[Cmdlet(VerbsLifecycle.Invoke, "KvTask", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.Low)]
+[Cmdlet(
+    VerbsLifecycle.Invoke, "KvTask", DefaultParameterSetName = BlockSet, SupportsShouldProcess = true,
+    ConfirmImpact = ConfirmImpact.Low)]
 [OutputType(typeof(KvTaskResult))]
 public sealed partial class InvokeKvTaskCommand : TaskCommandBase
 {

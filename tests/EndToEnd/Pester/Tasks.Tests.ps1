@@ -38,7 +38,7 @@ Describe 'Invoke-KvTask' {
     It 'misses an occurrence whose deadline has passed' {
         $time = [DateTimeOffset]::new($recent).AddHours(-1).ToUnixTimeMilliseconds()
         Set-KvKey kv-tasks/window/record "kv-task 1`nschedule; cron=$rarely; zone=UTC; machine=m; first=$time; seen=$time"
-        (Invoke-KvTask window -Schedule $rarely -StartWithin 30s { throw 'ran' }).Status | Should -Be TooLate
+        (Invoke-KvTask window -Schedule $rarely -StartWithin 30 { throw 'ran' }).Status | Should -Be TooLate
         (Get-KvTask window).State | Should -Be Missed
     }
 

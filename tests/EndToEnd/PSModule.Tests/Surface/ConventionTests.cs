@@ -14,6 +14,7 @@ public sealed class ConventionTests
         "Add", "New", "Set", "Remove", "Start", "Stop", "Disconnect", "Update", "Enable", "Disable", "Grant", "Revoke",
         "Move", "Clear", "Optimize", "Compress", "Copy", "Rename", "Invoke", "Lock", "Unlock", "Enter", "Exit",
         "Export", "Import", "Save", "Restore", "Restart", "Install", "Uninstall", "Measure", "Sync", "Repair",
+        "Suspend", "Resume",
         "Undo",
         "Use",
     ];
