@@ -66,6 +66,13 @@ internal sealed class IdentitySource
     public static bool NamesKerberos(string? source) =>
         Kerberos.Equals(source, StringComparison.OrdinalIgnoreCase);
 
+    /// <summary>Returns the environment variable that has a source's token; null for other
+    /// sources.</summary>
+    public static string? VariableOf(string? source) =>
+        source?.StartsWith(VariablePrefix, StringComparison.OrdinalIgnoreCase) == true
+            ? source.Substring(VariablePrefix.Length)
+            : null;
+
     /// <summary>True if a certificate is the login, although ETCDCTL_IDENTITY is set. Together with a user,
     /// it may only be there to open the port.</summary>
     public static bool YieldsToCertificate(
@@ -101,9 +108,7 @@ internal sealed class IdentitySource
     /// <exception cref="AuthenticationException">The job has none.</exception>
     public string Read() => _gitHub?.Latest ?? Checked(
         _file is null
-            ? Variable(
-                _source.Substring(VariablePrefix.Length),
-                "let the platform put the job's identity token there")
+            ? Variable(VariableOf(_source)!, "let the platform put the job's identity token there")
             : ReadFile(_file));
 
     public static string Variable(string name, string remedy) =>

@@ -45,6 +45,11 @@ internal abstract class Flag : Option<string>
             CustomParser = result => string.Join(separator, result.Tokens.Select(token => token.Value)),
         };
 
+    /// <summary>Creates a flag that can be repeated, and whose values may contain commas.
+    /// <see cref="GetAll"/> returns them.</summary>
+    public static Flag<string> Repeated(string name, string help) =>
+        new(name, help, "", text => text, "", null) { IsList = true };
+
     public static Flag<long> Number(string name, string help, long value = 0) =>
         new(name, help, value, GoText.ParseInteger, $"{value}", null);
 
@@ -53,6 +58,10 @@ internal abstract class Flag : Option<string>
 
     /// <summary>Returns whether the flag is on the command line.</summary>
     public bool IsGiven(ParseResult parsed) => parsed.GetResult(this) is { Implicit: false };
+
+    /// <summary>Returns the values on the command line, in their order.</summary>
+    public string[] GetAll(ParseResult parsed) =>
+        [.. parsed.GetResult(this)?.Tokens.Select(token => token.Value) ?? []];
 
     private static bool ParseBoolean(string text) => text switch
     {

@@ -152,6 +152,10 @@ internal sealed class GlobalFlags
             : CtlException.Parse(() => new IdentitySource(source, Value(parsed, _audience)));
     }
 
+    /// <summary>The source of the identity token as the user wrote it, even if another login is
+    /// used.</summary>
+    public string IdentityText(ParseResult parsed) => Value(parsed, _identity);
+
     public TimeSpan CommandTimeout(ParseResult parsed) => Value(parsed, _commandTimeout);
 
     /// <inheritdoc cref="ClientSettings.PlainLoginsFor"/>

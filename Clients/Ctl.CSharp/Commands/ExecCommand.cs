@@ -4,44 +4,75 @@ namespace Kv.Ctl.Commands;
 
 internal sealed class ExecCommand : CtlCommand
 {
-    private readonly Flag<string> _prefix =
-        Flag.Text("prefix", "The folder whose keys become variables, such as env/.");
+    private readonly Flag<string> _prefix = Flag.Repeated(
+        "prefix", "The folder whose keys become variables, such as env/. Of several, the later one wins.");
 
-    private readonly Flag<string> _allowed =
-        Flag.List("allow", "Variables that keys may set although they select code, separated by commas.");
+    private readonly Flag<string> _separator = Flag.NonEmptyText(
+        "separator", "The text that replaces each slash of a key.", VariableNames.DefaultSeparator);
+
+    private readonly Flag<bool> _upperCase =
+        Flag.Switch("upper-case", "Convert the names of the variables to upper case.");
+
+    private readonly Flag<string> _allowed = Flag.List(
+        "allow", "Variables that keys may set although they select code or affect TLS, separated by commas.");
+
+    private readonly Flag<bool> _inheritsLogin =
+        Flag.Switch("inherit-login", "Pass the variables with kvctl's password or token on to the program.");
 
     public ExecCommand()
         : base("exec", "Runs a program with keys as its environment.", "-- <program> [arguments...]") =>
-        Add(_prefix, _allowed);
+        Add(_prefix, _separator, _upperCase, _allowed, _inheritsLogin);
 
     public override string Details => """
-        With --prefix env/, the key env/DB_HOST becomes the variable DB_HOST. All keys are read at one
-        revision, and a secret supplies its text. The program gets kvctl's input and signals, and the exit
-        code is the program's.
-        The program does not start if there are no keys, or if a key would set a variable that decides
-        which code runs, such as PATH or LD_PRELOAD.
+        With --prefix env/, the key env/DB_HOST becomes the variable DB_HOST, and env/Db/Host becomes
+        Db__Host. All keys are read at one revision, and a secret supplies its text. The program gets
+        kvctl's input and signals, and the exit code is the program's.
+        The program does not start if a prefix has no keys, or if a key would set a variable that decides
+        which code runs or which servers are trusted, such as PATH or SSL_CERT_FILE.
         """;
 
     public override async Task RunAsync(Invocation run)
     {
         Invocation.Require(run.Dash == 0 && run.Words.Length > 0, "exec takes -- and a program to run");
-        Invocation.Require(run.Get(_prefix).Length > 0, "exec needs --prefix, such as --prefix env/");
-        var program = Subprocess.Require(run.Words[0]);
-        var text = run.Get(_prefix);
-        // Otherwise "env" would also select the keys of "env-prod/".
-        var prefix = KvText.Encode(char.IsLetterOrDigit(text[^1]) ? text + "/" : text);
-        var allowed = run.Get(_allowed).Split(',', StringSplitOptions.TrimEntries);
-        Dictionary<string, string> variables;
-        using (var connection = await run.ConnectAsync())
+        Invocation.Require(
+            run.Get(_separator).All(VariableRules.IsNameCharacter),
+            "--separator may have only letters, digits and the characters _ . - :");
+        var prefixes = ReadPrefixes(run);
+        string[] program = [Subprocess.Require(run.Words[0]), .. run.Words[1..]];
+        var start = Subprocess.Prepare(program, new Dictionary<string, string>());
+        if (!run.Get(_inheritsLogin))
         {
-            variables = await SecretClient.RereadAsync(
-                () => KeyVariables.ReadAsync(connection.Core, prefix, allowed));
+            LoginVariables.RemoveFrom(start.Environment, run.Global.IdentityText(run.Parsed));
         }
 
-        var code = await ProgramHandover.RunAsync([program, .. run.Words[1..]], variables);
+        // The keys come last, because they may give the program a login of its own.
+        foreach (var (name, value) in await ReadVariablesAsync(run, prefixes))
+        {
+            start.Environment[name] = value;
+        }
+
+        var code = await ProgramHandover.RunAsync(program, start);
         if (code != 0)
         {
             throw new CtlException((ExitCode)code, "");
         }
+    }
+
+    private string[] ReadPrefixes(Invocation run)
+    {
+        var prefixes = _prefix.GetAll(run.Parsed);
+        Invocation.Require(prefixes.Length > 0, "exec needs --prefix, such as --prefix env/");
+        Invocation.Require(!prefixes.Contains(""), "--prefix is empty: check that its variable is set");
+        // Otherwise "env" would also select the keys of "env-prod/".
+        return Array.ConvertAll(prefixes, text => char.IsLetterOrDigit(text[^1]) ? text + "/" : text);
+    }
+
+    private async Task<Dictionary<string, string>> ReadVariablesAsync(Invocation run, string[] prefixes)
+    {
+        var allowed = run.Get(_allowed).Split(',', StringSplitOptions.TrimEntries);
+        var (separator, isUpperCase) = (run.Get(_separator), run.Get(_upperCase));
+        using var connection = await run.ConnectAsync();
+        return await SecretClient.RereadAsync(
+            () => new KeyVariables(connection.Core, separator, isUpperCase, allowed).ReadAsync(prefixes));
     }
 }

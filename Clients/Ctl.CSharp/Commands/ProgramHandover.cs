@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 
@@ -12,23 +13,26 @@ internal static partial class ProgramHandover
     /// <summary>On Unix, the program replaces this process, and the method returns only by an
     /// exception.</summary>
     /// <param name="program">The full path of the program, and its arguments.</param>
+    /// <param name="start">The result of <see cref="Subprocess.Prepare"/>, with the final
+    /// environment.</param>
     /// <exception cref="CtlException">The program cannot be started.</exception>
-    public static async Task<int> RunAsync(string[] program, IReadOnlyDictionary<string, string> variables)
+    public static async Task<int> RunAsync(string[] program, ProcessStartInfo start)
     {
         if (!OperatingSystem.IsWindows())
         {
-            throw Replace(program, variables);
+            throw Replace(program, start.Environment);
         }
 
         // The console also sends these to the program, which decides what they mean.
         using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, one => one.Cancel = true);
         using var quit = PosixSignalRegistration.Create(PosixSignal.SIGQUIT, one => one.Cancel = true);
-        return await Subprocess.RunAsync(program, variables, hasInput: true);
+        using var process = Subprocess.Start(start, program[0]);
+        await process.WaitForExitAsync();
+        return process.ExitCode;
     }
 
-    private static CtlException Replace(string[] program, IReadOnlyDictionary<string, string> variables)
+    private static CtlException Replace(string[] program, IDictionary<string, string?> environment)
     {
-        var environment = Subprocess.Prepare(program, variables).Environment;
         RemoveRuntimeFiles();
         // .NET ignores SIGPIPE, and the program would inherit that.
         var previous = SetHandler(SigPipe, 0);

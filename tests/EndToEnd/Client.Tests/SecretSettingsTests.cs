@@ -95,6 +95,21 @@ public sealed class SecretSettingsTests(SharedServer server) : IDisposable
     }
 
     [Fact]
+    [Trait("Needs", "linux")]
+    public async Task All_prefixes_of_kvctl_exec_are_read_at_one_revision()
+    {
+        await _kv.Transaction().Put("first/A", "1").Put("middle/B", "1").Put("last/C", "1")
+            .PutSecret("middle/PASSWORD", "x").CommitAsync();
+        _relay.BeforeNextRead(() => _kv.Transaction().Put("first/A", "2").Put("last/C", "2").CommitAsync());
+
+        var output = await KvCtl.RunAsync(
+            $"--endpoints={_relay.Url}", "exec", "--prefix=first/", "--prefix=middle/", "--prefix=last/",
+            "--", "sh", "-c", "echo $A $B $C");
+
+        Assert.Equal(("1 1 1", 1), (output.Trim(), _relay.Reads));
+    }
+
+    [Fact]
     public async Task A_settings_file_can_be_a_secret_that_no_error_quotes()
     {
         var log = new TestLog();

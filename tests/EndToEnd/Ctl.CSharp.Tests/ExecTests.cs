@@ -75,6 +75,90 @@ public sealed class ExecTests(TwoStores servers)
         Assert.Equal("/opt/lib\n", await KvCtl.RunAsync([.. exec, "--allow=PYTHONPATH", .. program]));
     }
 
+    [Fact]
+    public async Task A_later_prefix_wins_and_nested_keys_become_sections()
+    {
+        await PutAsync("one,two/Db/Host=shared", "one,two/Db/Port=1", "own/Db/Host=own");
+        await _ctl.RunAsync("lock", "own/deploy", "--owner=ci", "--ttl=3600");
+
+        var result = await ExecAsync("--prefix=one,two --prefix=own/ -- env");
+
+        var variables = result.Output.Split('\n').Where(line => Regex.IsMatch(line, "^(Db|deploy)_"));
+        Assert.Equal(["Db__Host=own", "Db__Port=1"], variables.Order());
+    }
+
+    [Fact]
+    public async Task Flags_choose_the_separator_and_upper_case()
+    {
+        await PutAsync("upper/db/host=a");
+
+        var result = await ExecAsync("--prefix=upper --separator=_ --upper-case -- printenv DB_HOST");
+
+        Assert.Equal(new(0, "a\n", ""), result);
+    }
+
+    [Theory]
+    [Trait("Tier", "extended")]
+    [InlineData("c1/a/b=1 c1/a__b=2", "--prefix=c1", "'c1/a/b' and 'c1/a__b' would both set")]
+    [InlineData("c2/a=1 c2/A=2", "--prefix=c2 --upper-case", "'c2/A' and 'c2/a' would both set")]
+    [InlineData("c3/db/a=1 c4/Db:A=2", "--prefix=c3 --prefix=c4", "'c3/db/a' and 'c4/Db:A' are two")]
+    [InlineData("c5/a=1", "--prefix=typo --prefix=c5", "no keys below typo/")]
+    [InlineData("c6/ld/preload=1", "--prefix=c6 --separator=_ --upper-case", "--allow LD_PRELOAD")]
+    public async Task The_program_does_not_start_with_doubtful_keys(string keys, string flags, string reason)
+    {
+        await PutAsync(keys.Split(' '));
+
+        var result = await ExecAsync($"{flags} -- echo started");
+
+        Assert.Equal((1, ""), (result.ExitCode, result.Output));
+        Assert.Contains(reason, result.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    [Trait("Tier", "extended")]
+    public async Task The_longest_value_of_the_system_arrives_and_a_longer_one_is_refused_with_its_key()
+    {
+        var longest = new string('x', (32 * Environment.SystemPageSize) - "A=\0".Length);
+        await KvCtl.TryWithInputAsync(longest, $"--endpoints={servers.KvUrl}", "put", "fits/A");
+        await KvCtl.TryWithInputAsync(longest + "x", $"--endpoints={servers.KvUrl}", "put", "long/A");
+
+        var refused = await ExecAsync("--prefix=long -- printenv A");
+        var overridden = await ExecAsync("--prefix=long --prefix=fits -- printenv A");
+
+        Assert.Contains("the key long/A is too long", refused.Error, StringComparison.Ordinal);
+        Assert.Equal(new(0, longest + "\n", ""), overridden);
+    }
+
+    [Theory]
+    [InlineData("--prefix=login/ --inherit-login=false", "")]
+    [InlineData("--prefix=login/ --inherit-login", "ours")]
+    [InlineData("--prefix=login/ --prefix=own-login/", "theirs")]
+    public async Task The_program_inherits_the_password_only_on_request(string flags, string password)
+    {
+        await PutAsync("login/A=1", "own-login/ETCDCTL_PASSWORD=theirs");
+        Dictionary<string, string> environment = new() { ["ETCDCTL_PASSWORD"] = "ours" };
+        string[] program = ["--", "sh", "-c", "printf %s \"$ETCDCTL_PASSWORD\""];
+
+        var result = await KvCtl.TryAsync(
+            environment, [$"--endpoints={servers.KvUrl}", "exec", .. flags.Split(' '), .. program]);
+
+        Assert.Equal(new(0, password, ""), result);
+    }
+
+    [Theory]
+    [InlineData("ETCDCTL_USER=anna:a:b ETCDCTL_USERNAME=bob:c", "", "ETCDCTL_USER=anna ETCDCTL_USERNAME=bob")]
+    [InlineData("ETCDCTL_AUTH_JWT_TOKEN=t ETCDCTL_ENDPOINTS=a:1", "", "ETCDCTL_ENDPOINTS=a:1")]
+    [InlineData("A=t B=t C=1 ETCDCTL_IDENTITY=env:B", "env:A", "C=1 ETCDCTL_IDENTITY=env:B")]
+    public void Each_form_of_a_login_is_removed(string inherited, string identity, string rest)
+    {
+        var environment = inherited.Split(' ').Select(one => one.Split('='))
+            .ToDictionary(one => one[0], string? (one) => one[1]);
+
+        LoginVariables.RemoveFrom(environment, identity);
+
+        Assert.Equal(rest.Split(' '), environment.Select(one => $"{one.Key}={one.Value}").Order());
+    }
+
     [Theory]
     [InlineData("PATH", "x", "which code runs")]
     [InlineData("Path", "x", "which code runs")]
@@ -82,17 +166,33 @@ public sealed class ExecTests(TwoStores servers)
     [InlineData("DOTNET_STARTUP_HOOKS", "x", "which code runs")]
     [InlineData("_JAVA_OPTIONS", "x", "which code runs")]
     [InlineData("CATALINA_OPTS", "x", "which code runs")]
+    [InlineData("ENV", "/tmp/script", "which code runs")]
+    [InlineData("ENV", "$(id)", "which code runs")]
+    [InlineData("NODE_TLS_REJECT_UNAUTHORIZED", "0", "--allow NODE_TLS_REJECT_UNAUTHORIZED")]
+    [InlineData("SSL_CERT_FILE", "x", "whether TLS protects")]
     [InlineData("PATH=/tmp:", "x", "not the name of a variable")]
     [InlineData("BASH_FUNC_ls%%", "x", "not the name of a variable")]
-    [InlineData("db/host", "x", "not the name of a variable")]
+    [InlineData("db host", "x", "not the name of a variable")]
     [InlineData("A", "x\0y", "not text")]
     public void A_key_is_refused(string name, string value, string reason) =>
-        Assert.Contains(reason, KeyVariables.FindProblem(name, value, ["OTHER"]), StringComparison.Ordinal);
+        Assert.Contains(reason, VariableRules.FindProblem(name, value, ["OTHER"]), StringComparison.Ordinal);
 
     [Theory]
     [InlineData("DB_PATH")]
+    [InlineData("ENV")]
     [InlineData("DOTNET_ENVIRONMENT")]
     [InlineData("ConnectionStrings__kv")]
     public void An_ordinary_setting_is_accepted(string name) =>
-        Assert.Null(KeyVariables.FindProblem(name, "", []));
+        Assert.Null(VariableRules.FindProblem(name, "production", []));
+
+    private async Task PutAsync(params string[] keys)
+    {
+        foreach (var key in keys)
+        {
+            await _ctl.RunAsync(["put", .. key.Split('=', 2)]);
+        }
+    }
+
+    private Task<CommandResult> ExecAsync(string arguments) =>
+        KvCtl.TryAsync([$"--endpoints={servers.KvUrl}", "exec", .. arguments.Split(' ')]);
 }

@@ -38,7 +38,7 @@ public sealed class SafeDefaultTests(TwoStores servers)
     }
 
     [Theory]
-    [InlineData("exec --prefix a/ --prefix b/ -- true", "", "--prefix takes one value")]
+    [InlineData("exec --prefix a/ --prefix= -- true", "", "--prefix is empty")]
     [InlineData("task run t --time-zone=UTC --time-zone=CET -- true", "", "--time-zone takes one value")]
     [InlineData("-w json put dropped 1 --write-out=fields", "", "--write-out takes one value")]
     [InlineData("role grant-permission r read */shop/*", "", "cannot cover a pattern")]
