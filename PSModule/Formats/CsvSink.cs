@@ -7,7 +7,7 @@ namespace Kv.Formats;
 
 internal static class CsvSink
 {
-    private static readonly char[] Special = [',', ';', '\t', '|', '"', '\r', '\n', ' ', '#'];
+    private static readonly char[] Special = [',', ';', '\t', '|', '"', '\n', ' ', '#'];
 
     public static void Write(TextWriter text, IEnumerable<(string Key, byte[] Value)> rows, bool escapesFormulas)
     {
@@ -23,8 +23,20 @@ internal static class CsvSink
         }
     }
 
-    private static string Field(string key, string text) =>
-        text.IndexOf('\0') >= 0 ? throw new InvalidDataException($"'{key}' contains a zero byte, which CSV files do not support")
-        : text.IndexOfAny(Special) >= 0 ? $"\"{text.Replace("\"", "\"\"")}\""
-        : text;
+    private static string Field(string key, string text)
+    {
+        if (text.Contains("\0"))
+        {
+            throw new InvalidDataException($"'{key}' contains a zero byte, which CSV files do not support");
+        }
+
+        if (text.Contains("\r"))
+        {
+            throw new InvalidDataException(
+                $"'{key}' contains a carriage return, which an import of CSV would lose; use another "
+                + "format, such as JSON");
+        }
+
+        return text.IndexOfAny(Special) >= 0 ? $"\"{text.Replace("\"", "\"\"")}\"" : text;
+    }
 }

@@ -1,7 +1,9 @@
 // Writes only the forms that Docker Compose and python-dotenv read alike, and that a shell does not execute.
 
+using System;
 using System.Collections.Generic;
 using System.IO;
+using System.Linq;
 using System.Text.RegularExpressions;
 
 namespace Kv.Formats;
@@ -19,17 +21,25 @@ internal static class EnvSink
     /// <summary>python-dotenv has no escape for $ and `.</summary>
     private static readonly Regex UnfitForDoubleQuotes = new(@"[$`\0]|\\\z");
 
-    public static void Write(TextWriter text, IEnumerable<(string Key, byte[] Value)> rows)
+    public static void Write(
+        TextWriter text, IEnumerable<(string Key, byte[] Value)> rows, Func<string, string> variableOf)
     {
         foreach (var (key, value) in rows)
         {
-            if (!Name.IsMatch(key))
+            var name = variableOf(key);
+            if (!Name.IsMatch(name) || key.Any(char.IsControl))
             {
                 throw new InvalidDataException(
-                    $"'{key}' is not a valid name in a .env file; use a longer -Prefix, or another format");
+                    $"'{key}' gives the variable '{name}', which is not a valid name in a .env file; use a "
+                    + "longer -Prefix, or another format");
             }
 
-            text.WriteLine($"{key}={Quoted(key, PlainFormat.Text(key, value))}");
+            if (name != key)
+            {
+                text.WriteLine(EnvKeyNote.Of(name, key));
+            }
+
+            text.WriteLine($"{name}={Quoted(key, PlainFormat.Text(key, value))}");
         }
     }
 

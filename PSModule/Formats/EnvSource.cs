@@ -1,6 +1,7 @@
 // Files with NAME=value lines, as shells, Docker Compose and python-dotenv read them.
 
 using System;
+using System.Collections.Generic;
 using System.Linq;
 using System.Text.RegularExpressions;
 using Kv.PowerShell.Local;
@@ -32,7 +33,8 @@ internal static class EnvSource
 
     public static void Read(string text, EntrySink add, Action<string> warn)
     {
-        text = text.Replace("\r\n", "\n").Replace('\r', '\n') + "\n";
+        text += "\n";
+        Dictionary<string, string> keys = [];
         var line = 1;
         for (var at = 0; at < text.Length;)
         {
@@ -45,7 +47,12 @@ internal static class EnvSource
             if (statement.Groups["name"] is { Success: true } name)
             {
                 var value = Value(statement.Groups, line, warn);
-                add([name.Value], EntryKind.Value, PlainFormat.Bytes(value), line);
+                var key = keys.TryGetValue(name.Value, out var noted) ? noted : name.Value;
+                add([key], EntryKind.Value, PlainFormat.Bytes(value), line);
+            }
+            else if (EnvKeyNote.Parse(statement.Value) is { } note)
+            {
+                keys[note.Name] = note.Key;
             }
 
             at += statement.Length;

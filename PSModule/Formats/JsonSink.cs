@@ -14,7 +14,11 @@ internal static class JsonSink
 
     private static void Write(JsonTextWriter json, KeyTree node)
     {
-        if (node.Row is var (key, value))
+        if (node.Literal is { } literal)
+        {
+            json.WriteRawValue(literal);
+        }
+        else if (node.Row is var (key, value))
         {
             json.WriteValue(PlainFormat.Text(key, value));
         }

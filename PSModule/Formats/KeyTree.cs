@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
+using Kv.PowerShell.Local;
 
 namespace Kv.Formats;
 
@@ -14,12 +15,16 @@ internal sealed class KeyTree(string name, (string Key, byte[] Value)? row = nul
     /// <summary>The key and its value; null for a map or list.</summary>
     public (string Key, byte[] Value)? Row => row;
 
+    /// <summary>The text of a boolean or a number; null for a value that needs quotes.</summary>
+    public string? Literal { get; private init; }
+
     public List<KeyTree> Children { get; private set; } = [];
 
     public bool IsList { get; private set; }
 
     /// <summary>Builds the root, which is always a map, from keys in byte order.</summary>
-    public static KeyTree Of(IEnumerable<(string Key, byte[] Value)> rows, string separator, bool asArray)
+    public static KeyTree Of(
+        IEnumerable<(string Key, byte[] Value, bool IsLiteral)> rows, string separator, bool asArray)
     {
         var root = new KeyTree(string.Empty);
         foreach (var row in rows)
@@ -36,13 +41,14 @@ internal sealed class KeyTree(string name, (string Key, byte[] Value)? row = nul
     }
 
     /// <summary>A map cannot have the name of a value, so a key below a value is not split.</summary>
-    private void Add(string rest, (string Key, byte[] Value) added, string separator)
+    private void Add(string rest, (string Key, byte[] Value, bool IsLiteral) added, string separator)
     {
         var parts = rest.Split([separator], 2, StringSplitOptions.None);
         _byName.TryGetValue(parts[0], out var child);
         if (parts.Length == 1 || child?.Row is not null)
         {
-            Append(new KeyTree(rest, added));
+            var literal = added.IsLiteral ? PlainFormat.Text(added.Key, added.Value) : null;
+            Append(new KeyTree(rest, (added.Key, added.Value)) { Literal = literal });
             return;
         }
 
@@ -57,15 +63,14 @@ internal sealed class KeyTree(string name, (string Key, byte[] Value)? row = nul
         return child;
     }
 
-    /// <summary>Turns each map whose names are 0, 1 and so on without a gap into a list.</summary>
+    /// <summary>Turns each map whose names are those of items into a list.</summary>
     private void FindLists()
     {
         Children.ForEach(static child => child.FindLists());
-        var indexes = Enumerable.Range(0, Children.Count).Select(static index => $"{index}");
-        IsList = Row is null && indexes.All(_byName.ContainsKey);
+        IsList = Row is null && ListNames.AreItems([.. _byName.Keys]);
         if (IsList)
         {
-            Children = [.. indexes.Select(index => _byName[index])];
+            Children = [.. Enumerable.Range(0, Children.Count).Select(index => _byName[$"{index}"])];
         }
     }
 }

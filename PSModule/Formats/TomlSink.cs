@@ -28,6 +28,7 @@ internal static class TomlSink
 
     private static string Inline(KeyTree node) => node switch
     {
+        { Literal: { } literal } => literal,
         { Row: var (key, value) } => Quoted(PlainFormat.Text(key, value)),
         { IsList: true } => $"[{string.Join(", ", node.Children.Select(Inline))}]",
         _ => $"{{ {string.Join(", ", node.Children.Select(Entry))} }}",

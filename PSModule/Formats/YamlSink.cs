@@ -31,7 +31,11 @@ internal static class YamlSink
 
     private static void Write(Emitter yaml, KeyTree node)
     {
-        if (node.Row is { } row)
+        if (node.Literal is { } literal)
+        {
+            yaml.Emit(new Scalar(default, default, literal, ScalarStyle.Plain, true, false));
+        }
+        else if (node.Row is { } row)
         {
             yaml.Emit(Content(row.Value));
         }

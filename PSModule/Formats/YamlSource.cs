@@ -48,6 +48,9 @@ internal static class YamlSource
         RequireStandardTag(value);
         switch (value)
         {
+            case YamlScalar { IsNull: true, Text: "", Tag: null }:
+                add(names, EntryKind.Blank, null, line);
+                break;
             case YamlScalar { IsNull: true }:
                 add(names, EntryKind.Null, null, line);
                 break;

@@ -43,10 +43,12 @@ public class KvDifference : KvClusterItem
     /// <summary>The key on one line without control characters, for tables.</summary>
     public string KeyText => Printable.Line(Key);
 
-    /// <summary>The value at the first revision, for tables. Long values are shortened to the part that differs.</summary>
+    /// <summary>The value at the first revision, for tables. White space is visible, and long values are
+    /// shortened to the part that differs.</summary>
     public string BeforeText => Shown(Before);
 
-    /// <summary>The value at the second revision, for tables. Long values are shortened to the part that differs.</summary>
+    /// <summary>The value at the second revision, for tables. White space is visible, and long values are
+    /// shortened to the part that differs.</summary>
     public string AfterText => Shown(After);
 
     private protected override IEnumerable<KvClusterItem?> Parts => [Before, After];
@@ -73,14 +75,17 @@ public class KvDifference : KvClusterItem
             return string.Empty;
         }
 
-        var common = row is { Value: string, Mask: null } ? CommonLength() : 0;
-        return common > CommonMax ? row.Excerpt(common - CommonShown) : row.ValueText;
+        var isText = row is { Value: string, Mask: null };
+        return isText ? row.Excerpt(FirstShown(), Printable.Exact) : row.ValueText;
     }
 
-    private int CommonLength()
+    private int FirstShown()
     {
         var (before, after) = (Before?.Value as string ?? string.Empty, After?.Value as string ?? string.Empty);
-        return before.Zip(after, static (one, other) => one == other).TakeWhile(static same => same).Count();
+        var common = before.Zip(after, static (a, b) => a == b).TakeWhile(static same => same).Count();
+        // Nobody would look for a line break beyond the edge of a column.
+        var isBlank = before.Skip(common).Take(1).Concat(after.Skip(common).Take(1)).Any(char.IsWhiteSpace);
+        return common > (isBlank ? CommonShown : CommonMax) ? common - CommonShown : 0;
     }
 }
 

@@ -15,9 +15,12 @@ public sealed class KvFileDifference : KvDifference
     /// <summary>The digest of the plan that has this difference; null without a plan.</summary>
     public string? Digest { get; }
 
-    /// <summary>The file that contains the new value; null if the key is in no file.</summary>
+    /// <summary>The file or the source prefix that has the new value; null if there is none.</summary>
     public string? Source { get; }
 
-    /// <summary>The name of the file without its folder, for tables.</summary>
-    public string File => Printable.Line(Path.GetFileName(Source?.TrimEnd('/', '\\')) ?? string.Empty);
+    /// <summary>The name of the file without its folder, or the source prefix, for tables.</summary>
+    public string File =>
+        Printable.Line((IsFromKeys ? Source : Path.GetFileName(Source?.TrimEnd('/', '\\'))) ?? string.Empty);
+
+    internal bool IsFromKeys { get; init; }
 }

@@ -23,4 +23,7 @@ public enum KvFileFormat
 
     /// <summary>A folder with one file per key.</summary>
     Folder,
+
+    /// <summary>A PowerShell data file. The names of nested hashtables are parts of a key.</summary>
+    Psd1,
 }

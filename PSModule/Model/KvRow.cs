@@ -63,7 +63,7 @@ public abstract class KvRow : KvClusterItem
         _ when !HasValue => string.Empty,
         _ when Mask is not null => Mask,
         byte[] bytes => FormattableString.Invariant($"byte[{bytes.Length}]"),
-        _ => Excerpt(0),
+        _ => Excerpt(0, Printable.Line),
     };
 
     /// <summary>True if a difference hides this plain value.</summary>
@@ -102,11 +102,12 @@ public abstract class KvRow : KvClusterItem
     private protected override IEnumerable<KvClusterItem?> Parts => [Value as KvSecretValue];
 
     /// <summary>The value from this character on, formatted for tables.</summary>
-    internal string Excerpt(int start)
+    internal string Excerpt(int start, Func<string, string> format)
     {
         var text = KvText.Decode(_row.Value);
         var end = Math.Min(text.Length, start + ShownLength);
-        return (start > 0 ? "..." : "") + Printable.Line(text.Substring(start, end - start)) + (end < text.Length ? "..." : "");
+        var shown = format(text.Substring(start, end - start));
+        return (start > 0 ? "..." : "") + shown + (end < text.Length ? "..." : "");
     }
 
     /// <summary>The exact bytes of the key.</summary>

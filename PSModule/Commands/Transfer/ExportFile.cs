@@ -108,7 +108,9 @@ internal static class ExportFile
     }
 
     private static KvValueException NoExport(string path) =>
-        Damaged(path, 1, "the file is not from Export-KvKey, or has a newer version", "If it is a JSON, YAML, TOML, CSV or .env file, specify -Format.");
+        Damaged(
+            path, 1, "the file is not from Export-KvKey, or has a newer version",
+            "If it is a JSON, YAML, TOML, .psd1, CSV or .env file, specify -Format.");
 
     private static KvValueException Damaged(string path, long line, string why, string? advice = null) => new(
         KvErrorId.ExportInvalid, ErrorCategory.InvalidData, FormattableString.Invariant($"{path}, line {line}: {why}."))

@@ -47,10 +47,25 @@ public sealed class ExportKvKeyCommand : KvConnectedCommandBase
     [ValidateNotNullOrEmpty]
     public string Separator { get; set; } = "/";
 
-    /// <summary>Writes keys that are numbered from 0 without a gap as an array in JSON, YAML and TOML.
-    /// This is the default.</summary>
+    /// <summary>Writes keys that are numbered from 0 without a gap as an array in JSON, YAML, TOML and
+    /// .psd1. This is the default.</summary>
     [Parameter]
     public SwitchParameter AsArray { get; set; } = true;
+
+    /// <summary>Writes all values as text in JSON, YAML, TOML and .psd1, also true, false and
+    /// numbers.</summary>
+    [Parameter]
+    public SwitchParameter AsText { get; set; }
+
+    /// <summary>Replaces the separator of the keys in the names of a .env file. By default __, which .NET
+    /// reads as the end of a section's name.</summary>
+    [Parameter]
+    [ValidateNotNullOrEmpty]
+    public string VariableSeparator { get; set; } = VariableNames.DefaultSeparator;
+
+    /// <summary>Converts the names of a .env file to upper case.</summary>
+    [Parameter]
+    public SwitchParameter UpperCase { get; set; }
 
     /// <summary>Writes values such as -Xmx2g without a leading apostrophe. Only for CSV files that programs read: a spreadsheet would
     /// evaluate such values as formulas.</summary>
@@ -124,9 +139,12 @@ public sealed class ExportKvKeyCommand : KvConnectedCommandBase
     {
         _ when IncludeSecrets && ExcludeSecrets =>
             throw Conflict("-IncludeSecrets and -ExcludeSecrets cannot be used together."),
-        not (KvFileFormat.Json or KvFileFormat.Yaml or KvFileFormat.Toml)
-            when AsArray && IsTyped(nameof(AsArray)) =>
-            throw Conflict($"-AsArray needs the format Json, Yaml or Toml, not {format}."),
+        _ when AsArray && IsTyped(nameof(AsArray)) && !HasTypes(format) =>
+            throw Conflict($"-AsArray needs the format Json, Yaml, Toml or Psd1, not {format}."),
+        _ when AsText && !HasTypes(format) =>
+            throw Conflict($"-AsText needs the format Json, Yaml, Toml or Psd1, not {format}."),
+        not KvFileFormat.Env when UpperCase || IsTyped(nameof(VariableSeparator)) =>
+            throw Conflict($"-UpperCase and -VariableSeparator need the format Env, not {format}."),
         not KvFileFormat.Csv when NoFormulaEscape =>
             throw Conflict($"-NoFormulaEscape needs the format Csv, not {format}."),
         not KvFileFormat.Folder when Delete =>
@@ -136,11 +154,19 @@ public sealed class ExportKvKeyCommand : KvConnectedCommandBase
         _ => WriteFile(path, Force, part => WriteText(range, path, part, format), IncludeSecrets),
     };
 
+    private static bool HasTypes(KvFileFormat format) =>
+        format is KvFileFormat.Json or KvFileFormat.Yaml or KvFileFormat.Toml or KvFileFormat.Psd1;
+
     private static KvValueException Conflict(string message) =>
         new(KvErrorId.ParameterConflict, ErrorCategory.InvalidArgument, message);
 
     private KvExport WriteExact(KeyRange range, string path, string part)
     {
+        if (Format is null)
+        {
+            ExportName.RequireExact(path);
+        }
+
         var pager = Pager(range, Revision);
         long count = 0;
         using var file = new StreamWriter(part);
@@ -164,7 +190,9 @@ public sealed class ExportKvKeyCommand : KvConnectedCommandBase
         using var file = new StreamWriter(part) { NewLine = "\n" };
         try
         {
-            FormatLibrary.Write(NoFormulaEscape ? "RawCsv" : $"{format}", file, Separator, AsArray, rows);
+            var names = new VariableNames(VariableSeparator, UpperCase, StringComparer.Ordinal, Separator);
+            var form = NoFormulaEscape ? "RawCsv" : $"{format}";
+            FormatLibrary.Write(form, file, Separator, AsArray, key => names.Add(key), rows);
         }
         catch (InvalidDataException exception)
         {
@@ -186,7 +214,7 @@ public sealed class ExportKvKeyCommand : KvConnectedCommandBase
         var pager = Pager(range, Revision);
         try
         {
-            var rows = PlainRows(range, path, pager);
+            var rows = PlainRows(range, path, pager).Select(static row => (row.Key, row.Value));
             var count = KeyFolder.Write(path, Separator, Force, Delete, rows, WriteWarning, IncludeSecrets);
             return new KvExport(path, count, RevisionOf(pager));
         }
@@ -261,7 +289,8 @@ public sealed class ExportKvKeyCommand : KvConnectedCommandBase
 
     /// <summary>Removes -Prefix from the keys, so that they can be imported under the same or another prefix.
     /// A prefix such as app* selects several folders, so their keys stay whole.</summary>
-    private IEnumerable<(string Key, byte[] Value)> PlainRows(KeyRange range, string path, RangePager pager)
+    private IEnumerable<(string Key, byte[] Value, bool IsLiteral)> PlainRows(
+        KeyRange range, string path, RangePager pager)
     {
         var keepsKeys = Prefix.Length == 0 || KeyRange.EndsInStar(Prefix);
         var removed = keepsKeys ? 0 : KvText.Decode(range.Start).Length;
@@ -277,7 +306,9 @@ public sealed class ExportKvKeyCommand : KvConnectedCommandBase
 
             var name = key.Substring(removed);
             var exceeded = limits.Count(name, row.Value);
-            yield return exceeded is null ? (name, row.Value) : throw TooLarge(path, exceeded);
+            // A password stays text, even if it has only digits.
+            var isLiteral = !AsText && row.SecretType is null && ValueLiterals.Contains(row.Value);
+            yield return exceeded is null ? (name, row.Value, isLiteral) : throw TooLarge(path, exceeded);
         }
     }
 }

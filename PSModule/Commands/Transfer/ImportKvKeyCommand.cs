@@ -112,7 +112,7 @@ public sealed class ImportKvKeyCommand : KeyFileCommandBase
 
         var byFile = Write(writer, rows, layers).ToLookup(one => layers.Values[KvText.Decode(one.Key)].Path);
         layers.Files.ForEach(
-            file => WriteObject(new KvExport(file.FullName, byFile[file.FullName].Count(), file.Revision)));
+            file => WriteObject(new KvExport(file.Path, byFile[file.Path].Count(), file.Revision)));
     }
 
     private List<Difference> Write(ChangeWriter writer, List<KeyValue> rows, KeyLayers? layers) =>

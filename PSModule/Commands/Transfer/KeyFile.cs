@@ -36,6 +36,7 @@ internal sealed class KeyFile(string path, KvFileFormat format, string separator
             ".JSON" or ".JSONC" => KvFileFormat.Json,
             ".YAML" or ".YML" => KvFileFormat.Yaml,
             ".TOML" => KvFileFormat.Toml,
+            ".PSD1" => KvFileFormat.Psd1,
             ".CSV" => KvFileFormat.Csv,
             ".ENV" => KvFileFormat.Env,
             _ when name.StartsWith(".env.", StringComparison.OrdinalIgnoreCase) => KvFileFormat.Env,

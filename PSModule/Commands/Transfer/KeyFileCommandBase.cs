@@ -75,7 +75,7 @@ public abstract class KeyFileCommandBase : ChangeCommandBase
         {
             var file = KeyFile.Find(path, Format, Separator);
             var entries = file.Read(WriteWarning).ConvertAll(e => e with { Key = keyOf(file, e.Key) });
-            return new KeyLayer(file, entries);
+            return new KeyLayer(path, entries, file.IsExact, file.Revision);
         }
     }
 

@@ -11,6 +11,7 @@ using Kv.Node.Platform;
 using Kv.PowerShell.Errors;
 using Kv.PowerShell.Local;
 using Kv.PowerShell.Model;
+using static Kv.PowerShell.Local.FileLinks;
 
 namespace Kv.PowerShell.Commands;
 
@@ -64,6 +65,9 @@ internal static class KeyFolder
         Action<string> warn,
         bool isPrivate)
     {
+        // FileOf refuses a path that the system would change, so a short name such as ADMINI~1 is expanded
+        // first.
+        folder = Path.GetFullPath(folder);
         folder = folder.TrimEnd(Path.DirectorySeparatorChar, Path.AltDirectorySeparatorChar);
         if (!mayReplace && Directory.Exists(folder) && Directory.EnumerateFileSystemEntries(folder).Any())
         {
@@ -130,8 +134,6 @@ internal static class KeyFolder
     }
 
     private static bool IsSkipped(FileSystemInfo entry) => entry.Name[0] == '.';
-
-    private static bool IsLink(FileSystemInfo entry) => (entry.Attributes & FileAttributes.ReparsePoint) != 0;
 
     /// <summary>The entries of a folder that the export lacks, each subfolder after its content.</summary>
     private static IEnumerable<FileSystemInfo> Stale(DirectoryInfo folder, string export)
@@ -230,7 +232,7 @@ internal static class KeyFolder
         !Directory.Exists(folder) ? [] : export.GetFiles()
             .Select(file => (File: file, Path: Path.Combine(folder, file.Name)))
             .Where(static one => File.Exists(one.Path))
-            .Where(static one => (File.GetAttributes(one.Path) & FileAttributes.ReparsePoint) == 0)
+            .Where(static one => !IsLink(new FileInfo(one.Path)))
             .Concat(export.GetDirectories().SelectMany(sub => Existing(sub, Path.Combine(folder, sub.Name))));
 
     /// <summary>Makes everything in a folder durable. Syncing one name also syncs the others next to it.</summary>

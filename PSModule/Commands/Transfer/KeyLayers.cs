@@ -9,11 +9,9 @@ using Kv.PowerShell.Local;
 
 namespace Kv.PowerShell.Commands;
 
-/// <summary>The entries of one file, with their full keys.</summary>
-internal sealed record KeyLayer(KeyFile File, List<FileEntry> Entries)
-{
-    public string Path => File.FullName;
-}
+/// <summary>The entries of one file or folder of keys, with their full keys.</summary>
+internal sealed record KeyLayer(
+    string Path, List<FileEntry> Entries, bool IsExact = false, long Revision = 0);
 
 internal sealed class KeyLayers(string separator) : IFileShape
 {
@@ -25,13 +23,13 @@ internal sealed class KeyLayers(string separator) : IFileShape
     /// <summary>The names of the resulting lists, with their files.</summary>
     private readonly Dictionary<string, string> _lists = [];
 
-    public List<KeyFile> Files { get; } = [];
+    public List<(string Path, long Revision)> Files { get; } = [];
 
     /// <summary>The resulting keys, with the file that each value comes from.</summary>
     public Dictionary<string, (byte[] Value, string Path)> Values { get; } = [];
 
     /// <summary>Adds files that have no order among themselves, such as the matches of a wildcard.</summary>
-    /// <exception cref="Errors.KvValueException">Files disagree, or names differ only in case.</exception>
+    /// <exception cref="Errors.KvValueException">Files disagree, or are ambiguous.</exception>
     public void Add(List<KeyLayer> files)
     {
         if (files.Count > 1)
@@ -43,9 +41,10 @@ internal sealed class KeyLayers(string separator) : IFileShape
         foreach (var file in files)
         {
             HashSet<string> known = [.. Values.Keys.SelectMany(Names)];
+            RequireNoBlankOverMap(file);
             Apply(file);
-            RequireSameCase(file, known);
-            Files.Add(file.File);
+            RequireSameSpelling(file, known);
+            Files.Add((file.Path, file.Revision));
         }
     }
 
@@ -81,7 +80,7 @@ internal sealed class KeyLayers(string separator) : IFileShape
     private (string Key, string Path)? Apply(KeyLayer file)
     {
         // The format Exact has no sections, so it replaces only equal keys.
-        var isReplaced = file.File.IsExact ? static _ => false : ReplacedBy(file);
+        var isReplaced = file.IsExact ? static _ => false : ReplacedBy(file);
         var displaced = Values.Where(value => isReplaced(value.Key)).ToList();
         displaced.ForEach(value => Values.Remove(value.Key));
         _lists.Keys.Where(list => isReplaced(list + separator)).ToList().ForEach(list => _lists.Remove(list));
@@ -100,7 +99,7 @@ internal sealed class KeyLayers(string separator) : IFileShape
             {
                 _lists[key] = file.Path;
             }
-            else if (kind == EntryKind.Null)
+            else if (kind is EntryKind.Null or EntryKind.Blank)
             {
                 _nulls.Add(key);
             }
@@ -153,26 +152,55 @@ internal sealed class KeyLayers(string separator) : IFileShape
         }
     }
 
-    /// <summary>.NET takes Db and db for one setting, and other programs for two.</summary>
-    private void RequireSameCase(KeyLayer file, HashSet<string> known)
+    /// <summary>A section whose entries are all commented out is a null for YAML, but its author rarely means
+    /// to remove the entries of earlier files.</summary>
+    private void RequireNoBlankOverMap(KeyLayer file)
+    {
+        var entries = file.Entries.ToLookup(static entry => entry.Kind);
+        HashSet<string> lists = [.. entries[EntryKind.List].Select(static entry => entry.Key)];
+        // A list replaces the earlier one in any case.
+        var blanks = entries[EntryKind.Blank]
+            .Where(entry => !_lists.ContainsKey(entry.Key) && !Parents(entry.Key).Any(lists.Contains));
+        var clashes =
+            from value in Values
+            from section in Parents(value.Key)
+            join blank in blanks on section equals blank.Key
+            select (Blank: blank, value.Value.Path);
+        if (clashes.FirstOrDefault() is ({ } first, var path))
+        {
+            throw KeyFile.Invalid(
+                $"{file.Path}, line {first.Line}: '{first.Key}' has no value, but is a map in {path}. "
+                + "Write null to remove the entries of that map, or {} to keep them.");
+        }
+    }
+
+    /// <summary>.NET takes Db/Host, db/host and Db:Host for one setting, and other programs for
+    /// three.</summary>
+    private void RequireSameSpelling(KeyLayer file, HashSet<string> known)
     {
         HashSet<string> names = [.. NamesOf(file)];
         var inherited = Values
             .Where(value => value.Value.Path != file.Path)
             .SelectMany(value => Names(value.Key), static (value, name) => (Name: name, value.Value.Path))
             .Where(other => !names.Contains(other.Name))
-            .ToLookup(static other => other.Name, StringComparer.OrdinalIgnoreCase);
-        if (names.FirstOrDefault(name => !known.Contains(name) && inherited.Contains(name)) is { } added)
+            .ToLookup(other => Setting(other.Name));
+        var added = names.FirstOrDefault(name => !known.Contains(name) && inherited.Contains(Setting(name)));
+        if (added is not null)
         {
-            var (other, path) = inherited[added].First();
+            var (other, path) = inherited[Setting(added)].First();
+            var relation = added.Equals(other, StringComparison.OrdinalIgnoreCase)
+                ? "differ only in case"
+                : "are one setting for .NET, which reads a colon as nesting";
             throw KeyFile.Invalid(
-                $"'{added}' in {file.Path} and '{other}' in {path} differ only in case. "
+                $"'{added}' in {file.Path} and '{other}' in {path} {relation}. "
                 + "Use the same spelling in both files.");
         }
+
+        string Setting(string name) => SettingName.Of(name, separator);
     }
 
     private IEnumerable<string> NamesOf(KeyLayer file) => file.Entries
-        .Where(entry => !file.File.IsExact && entry.Kind != EntryKind.Skipped)
+        .Where(entry => !file.IsExact && entry.Kind != EntryKind.Skipped)
         .SelectMany(entry => Names(entry.Key));
 
     private IEnumerable<string> Names(string key) => Parents(key).Append(key);

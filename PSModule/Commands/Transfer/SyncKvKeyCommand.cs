@@ -9,7 +9,7 @@ using Kv.PowerShell.Model;
 
 namespace Kv.PowerShell.Commands;
 
-/// <summary>Updates keys to match files, piped keys or a plan. Writes only the differences, in one revision,
+/// <summary>Updates keys to match files, other keys or a plan. Writes only the differences, in one revision,
 /// and only if the keys have not changed since the comparison.</summary>
 [Cmdlet(VerbsData.Sync, "KvKey", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.Medium, DefaultParameterSetName = ByPath)]
 [OutputType(typeof(KvFileDifference))]
@@ -17,14 +17,28 @@ public sealed class SyncKvKeyCommand : KeyFileCommandBase
 {
     private const string ByRow = "InputObject";
     private const string ByPlan = "Plan";
+    private const string BySource = "SourcePrefix";
 
     private readonly PipedKeys _piped = new();
+    private readonly HashSet<string> _sources = [];
     private KvSession? _reading;
 
     /// <summary>Keys from Get-KvKey, usually of another cluster. They must begin with -Prefix.</summary>
     [Parameter(Mandatory = true, ParameterSetName = ByRow, ValueFromPipeline = true)]
     [ValidateNotNull]
     public KvKey[] InputObject { get; set; } = [];
+
+    /// <summary>A folder of the same cluster, whose keys take the place of a file.</summary>
+    [Parameter(Mandatory = true, ParameterSetName = BySource, ValueFromPipelineByPropertyName = true)]
+    [ValidateNotNullOrEmpty]
+    [ArgumentCompleter(typeof(KvKeyCompleter))]
+    [KeyTransformation]
+    public string? SourcePrefix { get; set; }
+
+    /// <summary>Leaves out the secrets below -SourcePrefix. The keys of the same names below -Prefix stay as
+    /// they are.</summary>
+    [Parameter(ParameterSetName = BySource)]
+    public SwitchParameter ExcludeSecrets { get; set; }
 
     /// <summary>Applies exactly the differences that -OutPlan has saved in this file.</summary>
     [Parameter(Mandatory = true, ParameterSetName = ByPlan, ValueFromPipelineByPropertyName = true)]
@@ -42,6 +56,7 @@ public sealed class SyncKvKeyCommand : KeyFileCommandBase
     [Parameter(ParameterSetName = ByPath)]
     [Parameter(ParameterSetName = ByLiteralPath)]
     [Parameter(ParameterSetName = ByRow)]
+    [Parameter(ParameterSetName = BySource)]
     [ValidateNotNullOrEmpty]
     public string? OutPlan { get; set; }
 
@@ -49,6 +64,7 @@ public sealed class SyncKvKeyCommand : KeyFileCommandBase
     [Parameter(Position = 1, ParameterSetName = ByPath)]
     [Parameter(Position = 1, ParameterSetName = ByLiteralPath)]
     [Parameter(Position = 1, ParameterSetName = ByRow)]
+    [Parameter(Position = 1, ParameterSetName = BySource)]
     [ArgumentCompleter(typeof(KvKeyCompleter))]
     [KeyTransformation]
     public string Prefix { get; set; } = string.Empty;
@@ -57,14 +73,16 @@ public sealed class SyncKvKeyCommand : KeyFileCommandBase
     [Parameter(ParameterSetName = ByPath)]
     [Parameter(ParameterSetName = ByLiteralPath)]
     [Parameter(ParameterSetName = ByRow)]
+    [Parameter(ParameterSetName = BySource)]
     [UnsetTransformation(false)]
     public SwitchParameter Delete { get; set; }
 
-    /// <summary>With -Delete, also removes expiring keys. Accepts piped keys that expire, and writes them
-    /// as permanent keys.</summary>
+    /// <summary>With -Delete, also removes expiring keys. Writes expiring keys from the pipeline or
+    /// from -SourcePrefix as permanent keys.</summary>
     [Parameter(ParameterSetName = ByPath)]
     [Parameter(ParameterSetName = ByLiteralPath)]
     [Parameter(ParameterSetName = ByRow)]
+    [Parameter(ParameterSetName = BySource)]
     [UnsetTransformation(false)]
     public SwitchParameter IncludeLeased { get; set; }
 
@@ -124,6 +142,10 @@ public sealed class SyncKvKeyCommand : KeyFileCommandBase
         {
             OrEnd(Plan, () => ApplyPlan(FullPath(Plan!)));
         }
+        else if (ParameterSetName == BySource)
+        {
+            _sources.Add(SourcePrefix!);
+        }
         else if (Delete && (IsPiped(nameof(Path)) || IsPiped(nameof(LiteralPath))))
         {
             const string Message = "With -Delete, name the files in -Path. A pipeline would not show that a "
@@ -145,7 +167,11 @@ public sealed class SyncKvKeyCommand : KeyFileCommandBase
             return;
         }
 
-        if (Files.Count == 0)
+        if (_sources.Count > 0)
+        {
+            OrEnd(string.Join(", ", _sources), SyncSource);
+        }
+        else if (Files.Count == 0)
         {
             OrEnd(null, SyncPiped);
         }
@@ -195,6 +221,43 @@ public sealed class SyncKvKeyCommand : KeyFileCommandBase
         Sync("the piped keys", wanted, new(Separator));
     }
 
+    private void SyncSource()
+    {
+        if (Prefix.Length == 0)
+        {
+            throw KvValueException.Conflict("-SourcePrefix needs a -Prefix, which names the destination.");
+        }
+
+        if (_sources.Count > 1)
+        {
+            throw KvValueException.Conflict("A sync has one source prefix, but the pipeline has several.");
+        }
+
+        var source = new KeyPrefix(_sources.Single(), Separator).Folder;
+        var destination = new KeyPrefix(Prefix, Separator).Folder;
+        if (source.StartsWith(destination, StringComparison.Ordinal)
+            || destination.StartsWith(source, StringComparison.Ordinal))
+        {
+            throw KvValueException.Conflict(
+                $"'{source}' and '{destination}' overlap, so the sync would change its own source. "
+                + "Use two separate folders.");
+        }
+
+        if (Format is not null)
+        {
+            throw KvValueException.Conflict("-Format is for files, and cannot be used with -SourcePrefix.");
+        }
+
+        var keys = new SourceKeys(source, destination, Separator)
+        {
+            IncludesLeased = IncludeLeased,
+            ExcludesSecrets = ExcludeSecrets,
+        };
+        var layers = new KeyLayers(Separator);
+        layers.Add([Send((client, call) => keys.ReadAsync(client.Core, call))]);
+        Sync($"the prefix '{source}'", layers.Rows(), layers);
+    }
+
     private void Sync(string target, List<KeyValue> wanted, KeyLayers layers)
     {
         if (Delete && wanted.Count == 0)
@@ -219,7 +282,10 @@ public sealed class SyncKvKeyCommand : KeyFileCommandBase
         var digest = plan?.Digest();
         var review = new Review(change, target, wanted.Count, PassThru, ShowValue)
         {
-            Describe = one => new KvFileDifference(one, SourceOf(one), digest, ShowValue),
+            Describe = one => new KvFileDifference(one, SourceOf(one), digest, ShowValue)
+            {
+                IsFromKeys = _sources.Count > 0,
+            },
         };
         if (plan is null)
         {

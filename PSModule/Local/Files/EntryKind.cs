@@ -9,8 +9,12 @@ internal enum EntryKind
     Map,
     List,
 
-    /// <summary>A file or subfolder that the import of a folder skips.</summary>
+    /// <summary>A file or subfolder that the import of a folder skips, or a secret that a sync
+    /// excludes.</summary>
     Skipped,
+
+    /// <summary>A YAML name without a value. It is a null, but looks like a map without entries.</summary>
+    Blank,
 }
 
 /// <summary>Receives an entry of a file.</summary>

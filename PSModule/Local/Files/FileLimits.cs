@@ -12,8 +12,9 @@ internal sealed class FileLimits(string separator)
 {
     public const int FileBytesMax = 64 << 20;
 
-    /// <summary>The syntax tree of a TOML file is hundreds of times larger than its text.</summary>
-    private const int TomlBytesMax = 4 << 20;
+    /// <summary>The syntax tree of a TOML or .psd1 file is hundreds of times larger than its
+    /// text.</summary>
+    private const int TreeBytesMax = 4 << 20;
 
     private const int DepthMax = 64;
     private const int EntriesMax = 1_000_000;
@@ -23,7 +24,7 @@ internal sealed class FileLimits(string separator)
     private long _bytes;
 
     public static int BytesMax(KvFileFormat format) =>
-        format == KvFileFormat.Toml ? TomlBytesMax : FileBytesMax;
+        format is KvFileFormat.Toml or KvFileFormat.Psd1 ? TreeBytesMax : FileBytesMax;
 
     /// <exception cref="IOException">The file is unreadable or too large.</exception>
     public static byte[] ReadFile(string path, KvFileFormat format) =>

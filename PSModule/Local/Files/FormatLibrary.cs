@@ -11,7 +11,8 @@ namespace Kv.PowerShell.Local;
 internal static class FormatLibrary
 {
     public delegate void Writer(
-        string format, TextWriter text, string separator, bool asArray, List<(string, byte[])> rows);
+        string format, TextWriter text, string separator, bool asArray, Func<string, string> variableOf,
+        List<(string, byte[], bool)> rows);
 
     private delegate void Reader(
         string format, string text, Action<string[], int, byte[]?, int> add, Action<string> warn);

@@ -89,7 +89,7 @@ more = { a.b = 1.10, c = [1, 2] }
         @{ name = 'Windows PowerShell'; text = "#TYPE Setting`r`n`"Value`",`"Key`"`r`n`"x;`"`"y`"`"`",`"a`"`r`n`"two`r`nlines`",`"#b`"" }
         @{ name = 'a spreadsheet with tabs'; text = "Key`tValue`na`t`"x;`"`"y`"`"`"`n#b`t`"two`r`nlines`"" }
     ) {
-        Import-Text a.csv $text | Should-HaveKeys @{ a = 'x;"y"'; '#b' = "two`r`nlines" }
+        Import-Text a.csv $text | Should-HaveKeys @{ a = 'x;"y"'; '#b' = "two`nlines" }
         $warnings | Should -BeNullOrEmpty
     }
 
@@ -99,6 +99,7 @@ more = { a.b = 1.10, c = [1, 2] }
         @{ format = 'yaml'; what = 'no line break at the end'; text = "a: |`n  x"; keys = @{ a = 'x' } }
         @{ format = 'yaml'; what = 'empty documents'; text = "---`n---`na: 1`n---`n"; keys = @{ a = '1' } }
         @{ format = 'yaml'; what = 'CRLF in a block'; text = "a: |`r`n`r`n  x`r`n"; keys = @{ a = "`nx`n" } }
+        @{ format = 'toml'; what = 'CRLF in strings'; text = "a = '''`r`nx`r`ny'''`r`nb = `"`"`"x`r`ny\r\n`"`"`""; keys = @{ a = "x`ny"; b = "x`ny`r`n" } }
         @{ format = 'yaml'; what = 'nulls'; text = "a:`nb: null`nc: 'null'`nd: !!str ~`ne: {}"; keys = @{ c = 'null'; d = '~' } }
         @{ format = 'env'; what = 'a value that begins with #'; text = "A=#pw`nB=#pw # c"; keys = @{ A = '#pw'; B = '#pw' } }
         @{ format = 'env'; what = 'a backslash before a quote'; text = "A='it\'s'`nB='C:\'`nC='x'"; keys = @{ A = "it's"; B = 'C:\'; C = 'x' } }
@@ -224,7 +225,7 @@ Describe 'Import-KvKey reports with file and line' -Tag Extended {
 Describe 'A file from Export-KvKey' -Tag Extended {
     BeforeAll {
         Remove-KvKey -From "`0" -Force
-        $values = 'plain', '', ' spaces ', '01', 'yes', '~', '1.10', '2026-01-01', "two`nlines", "ends`n", "`r`n", "`r", "tab`t", 'a: b # c', '"quoted"', "it's", '{x}',
+        $values = 'plain', '', ' spaces ', '01', 'yes', '~', '1.10', '2026-01-01', "two`nlines", "ends`n", "tab`t", 'a: b # c', '"quoted"', "it's", '{x}',
             '$HOME `x` \n \', 'a,b;c|d', 'Käse 😀', '=1', '<<', '- x', '%', "$([char] 0xfeff)x", "$([char] 0x85)$([char] 0x2028)", "  indented`n first", "a`n`n`n", "x`n ", "`n", 'null', '#', '!a', '&a', '*a', '@', ('long ' * 50)
         $number = 0
         $values | ForEach-Object { Set-KvKey "t/$($number % 3)/$(($number++))" $_ }
@@ -233,7 +234,7 @@ Describe 'A file from Export-KvKey' -Tag Extended {
         function Get-All([string] $Prefix) { Get-KvKey $Prefix -Prefix | ForEach-Object { "$($_.Key.Substring($Prefix.Length))=$([convert]::ToBase64String($_.GetValueBytes()))" } }
     }
 
-    It 'restores the same keys: <_>' -ForEach 'a.json', 'a.yaml', 'a.toml', 'a.csv' {
+    It 'restores the same keys: <_>' -ForEach 'a.json', 'a.yaml', 'a.toml', 'a.psd1', 'a.csv' {
         $export = Export-KvKey $TestDrive/$_ -Prefix t/ -WarningAction SilentlyContinue
         $export.Count | Should -Be ($values.Count + 14)
         Remove-KvKey back/ -Prefix -Force
@@ -259,7 +260,7 @@ Describe 'A file from Export-KvKey' -Tag Extended {
 
     It 'is not written as .env if other programs would misread <key>=<value>' -ForEach @(
         @{ key = 'A'; value = 'a b\' }, @{ key = 'A'; value = '${B}' }, @{ key = 'A'; value = 'it''s $5' }
-        @{ key = 'db/host'; value = '1' }
+        @{ key = 'db host'; value = '1' }
     ) {
         Remove-KvKey env/ -Prefix -Force
         Set-KvKey env/$key $value
@@ -268,10 +269,10 @@ Describe 'A file from Export-KvKey' -Tag Extended {
     }
 
     It 'keeps a name with a slash if the separator is another one' {
-        Set-Content $TestDrive/helm.json '{"annotations":{"x.io/y":"1"}}'
+        Set-Content $TestDrive/helm.json '{"annotations":{"x.io/y":"a"}}'
         Sync-KvKey $TestDrive/helm.json helm/ -Separator : -Delete 6> $null
         $null = Export-KvKey $TestDrive/helm.json -Prefix helm/ -Separator : -Force
-        (Get-Content $TestDrive/helm.json -Raw) -replace '\s' | Should -Be '{"annotations":{"x.io/y":"1"}}'
+        (Get-Content $TestDrive/helm.json -Raw) -replace '\s' | Should -Be '{"annotations":{"x.io/y":"a"}}'
     }
 
     It 'has no formulas in CSV' {

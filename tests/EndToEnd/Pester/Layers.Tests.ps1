@@ -42,6 +42,11 @@ Describe '<_>' -ForEach 'Sync-KvKey', 'Import-KvKey' {
         @{ base = 'l: [a, b]'; later = 'l: {1: x}'; keys = 'l/0=a l/1=x' }
         @{ base = 'l: [a, b]'; later = 'l: {k: x}'; keys = 'l/k=x' }
         @{ base = '{debug: {path: x}, debugger: 1}'; later = 'debug: ~'; keys = 'debugger=1' }
+        @{ base = '{a: {b: 1}, k: 1}'; later = 'a: null'; keys = 'k=1' }
+        @{ base = 'a: {b: 1}'; later = 'a: {}'; keys = 'a/b=1' }
+        @{ base = '{a: 1, l: [x], k: 1}'; later = "a:`nl:`nnew:"; keys = 'k=1' }
+        @{ base = 'l: [{a: {b: 1}}]'; later = 'l: [{a: , c: 2}]'; keys = 'l/0/c=2' }
+        @{ base = '{"a:b": 1, "a:c": 1}'; later = '{"a:b": 2, a: {d: 2}}'; keys = 'a/d=2 a:b=2 a:c=1' }
         @{ base = 'a: {b: 1}'; later = 'a: 2'; keys = 'a=2' }
         @{ base = 'a: 2'; later = 'a: {b: 1}'; keys = 'a/b=1' }
         @{ base = '{proxy: 1, PROXY: 1}'; later = 'PROXY: 2'; keys = 'PROXY=2 proxy=1' }
@@ -77,6 +82,26 @@ Describe '<_>' -ForEach 'Sync-KvKey', 'Import-KvKey' {
         { & $command base.json, later.json -Prefix app/ } |
             Should -Throw "*'app/Strings/Db' in *later.json and 'app/Strings/db' in *base.json differ only in case*"
     }
+
+    It 'refuses <later> over <base>, which .NET reads as the same setting' -ForEach @(
+        @{ base = '{"Mail:Host": "test"}'; later = '{"Mail": {"Host": "live"}}' }
+        @{ base = '{"Mail": {"Host": "test"}}'; later = '{"mail:host": "live"}' }
+        @{ base = '{"A": {"B:C": [1, 2]}}'; later = '{"A:B": {"C": [3]}}' }
+    ) {
+        Set-Content base.json $base
+        Set-Content later.json $later
+        { & $command base.json, later.json -Prefix app/ } |
+            Should -Throw '*later.json and *base.json are one setting for .NET*' -ErrorId 'KvExportInvalid*'
+        Get-Text | Should -BeNullOrEmpty
+    }
+
+    It 'refuses an empty YAML value over an earlier map' {
+        Set-Content base.yaml 'db: { host: a }'
+        Set-Content later.yaml 'color: red', 'db:', '  # host: b'
+        { & $command base.yaml, later.yaml -Prefix app/ } |
+            Should -Throw "*later.yaml, line 2: 'app/db' has no value*base.yaml*null*{}*" -ErrorId 'KvExportInvalid*'
+        Get-Text | Should -BeNullOrEmpty
+    }
 }
 
 Describe 'Stored keys' {
@@ -108,6 +133,9 @@ Describe 'A file beyond the limits' -Tag Extended {
     It 'is refused: <name>' -ForEach @(
         @{ name = 'list.toml'; text = 'a = ' + '[' * 100000; why = 'nested deeper than 64 levels' }
         @{ name = 'dots.toml'; text = 'a.' * 100000 + 'a = 1'; why = 'nested deeper than 64 levels' }
+        @{ name = 'list.psd1'; text = '@{ a = ' + '@(' * 100000; why = 'nested deeper than 64 levels' }
+        @{ name = 'sum.psd1'; text = '@{ a = 1' + ' -1' * 500000 + ' }'; why = 'are not evaluated' }
+        @{ name = 'commas.psd1'; text = '@{ a = ' + ',' * 100000 + '1 }'; why = 'line 1' }
         @{ name = 'list.yaml'; text = "a:`n" + '- ' * 100000; why = 'nested deeper than 64 levels' }
         @{ name = 'key.csv'; text = "Key,Value`n" + 'a/' * 100000 + ',1'; why = 'nested deeper than 64 levels' }
         @{ name = 'large.toml'; text = '#' * 5MB; why = 'maximum size of 4 MiB' }

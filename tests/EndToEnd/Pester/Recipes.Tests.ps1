@@ -94,6 +94,24 @@ Describe 'The recipes' {
         ./6.ps1 | Select-Object -First 2 | Should -Be 1, 9
     }
 
+    It 'reload only if the content differs from that of the last reload' -Tag Extended {
+        # The stand-in writes each port as one burst of changes, and then ends the script.
+        function Watch-KvKey { $ports | ForEach-Object { Set-KvKey web/port $_; $_ } }
+        Set-Content reload.ps1 '(Get-Content -Raw web.json | ConvertFrom-Json).port'
+        $ports = 10, 10, 11
+        ./6.ps1 | Should -Be 10, 11
+        $ports = 11, 12
+        ./6.ps1 | Should -Be 12
+
+        $ports = , 13
+        Move-Item reload.ps1 working.ps1
+        Set-Content reload.ps1 'exit 1'
+        { ./6.ps1 } | Should -Throw 'The reload failed.'
+        Move-Item working.ps1 reload.ps1 -Force
+        $ports = , 12
+        ./6.ps1 | Should -Be 12
+    }
+
     It 'list a backend that registers with a time to live, until it expires' -Tag Extended {
         Set-Content reload.ps1 @'
 (Get-Content -Raw web.json | ConvertFrom-Json).backends.psobject.Properties.Name -join ' '

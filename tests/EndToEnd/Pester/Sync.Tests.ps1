@@ -109,3 +109,64 @@ Describe 'Sync-KvKey' {
         Sync-KvKey $TestDrive/many.csv many/ 6>&1 | Should -BeLike '*199 added, 1 changed, 0 removed.'
     }
 }
+
+Describe 'Sync-KvKey -SourcePrefix' -Tag Extended {
+    BeforeEach {
+        Remove-KvKey -From "`0" -Force
+        'staging/same=1', 'staging/db/host=new', 'staging/more=2', 'staging-old/a=1', 'prod/same=1', 'prod/db/host=old', 'prod/gone=1' |
+            ForEach-Object { $key, $value = $_ -split '='; Set-KvKey $key $value }
+        $before = Get-Text prod/
+    }
+
+    It 'shows the differences, and writes them in one revision' {
+        Sync-KvKey -SourcePrefix staging prod -WhatIf | ForEach-Object { "$_ $($_.After) $($_.File)" } |
+            Should -Be 'Changed prod/db/host new staging/', 'Added prod/more 2 staging/'
+        Get-Text prod/ | Should -Be $before
+        Sync-KvKey -SourcePrefix staging/ prod/ -Delete 6> $null
+        Get-Text prod/ | Should -Be 'prod/db/host=new', 'prod/more=2', 'prod/same=1'
+        Get-KvChange prod/ | Select-Object -First 1 | Undo-KvChange 6> $null
+        Get-Text prod/ | Should -Be $before
+    }
+
+    It 'applies a plan with the reviewed values, unless the destination has changed' {
+        $null = Sync-KvKey -SourcePrefix staging/ prod/ -Delete -OutPlan $TestDrive/stale.plan 6> $null
+        Set-KvKey prod/same 1
+        { Sync-KvKey -Plan $TestDrive/stale.plan } | Should -Throw -ErrorId 'KvConflict*'
+        $null = Sync-KvKey -SourcePrefix staging/ prod/ -Delete -OutPlan $TestDrive/a.plan 6> $null
+        Set-KvKey staging/more unreviewed
+        Sync-KvKey -Plan $TestDrive/a.plan 6> $null
+        Get-Text prod/ | Should -Be 'prod/db/host=new', 'prod/more=2', 'prod/same=1'
+    }
+
+    It 'does not mix a shorter list with the stored one' {
+        'staging/l/0/a', 'prod/l/0/a', 'prod/l/1/a' | ForEach-Object { Set-KvKey $_ 1 }
+        { Sync-KvKey -SourcePrefix staging/ prod/ } | Should -Throw "*'prod/l/1/a'*-Delete*" -ErrorId 'KvConflict*'
+    }
+
+    It 'copies expiring keys only on request, and never a claim' {
+        $lock = Lock-KvResource staging/deploy
+        Set-KvKey staging/beat up -LeaseId $lock.LeaseId
+        (Sync-KvKey -SourcePrefix staging/ prod/ -WhatIf).Key | Should -Be prod/db/host, prod/more
+        (Sync-KvKey -SourcePrefix staging/ prod/ -IncludeLeased -PassThru 6> $null).Key | Should -Be prod/beat, prod/db/host, prod/more
+        (Get-KvKey prod/beat).LeaseId | Should -Be 0
+        $lock | Unlock-KvResource
+    }
+
+    It 'never replaces or removes a password because of a secret' {
+        'staging/password', 'prod/password', 'staging/gone' | ForEach-Object { Set-KvKey $_ (ConvertTo-SecureString $_ -AsPlainText -Force) }
+        { Sync-KvKey -SourcePrefix staging/ prod/ } | Should -Throw '*-ExcludeSecrets*' -ErrorId 'KvKeyIsSecret*'
+        (Sync-KvKey -SourcePrefix staging/ prod/ -Delete -ExcludeSecrets -PassThru 6> $null).Key | Should -Be prod/db/host, prod/more
+    }
+
+    It 'refuses <why>' -ForEach @(
+        @{ why = '*has no keys*'; run = { Sync-KvKey -SourcePrefix typo/ prod/ } }
+        @{ why = '*overlap*'; run = { Sync-KvKey -SourcePrefix prod/db/ prod/ -Delete } }
+        @{ why = '*overlap*'; run = { Sync-KvKey -SourcePrefix prod/ prod/copy/ } }
+        @{ why = '*needs a -Prefix*'; run = { Sync-KvKey -SourcePrefix staging/ } }
+        @{ why = '-Format is for files*'; run = { Sync-KvKey -SourcePrefix staging/ prod/ -Format Json } }
+        @{ why = '*one source prefix*'; run = { 'SourcePrefix', 'staging/', 'staging-old/' | ConvertFrom-Csv | Sync-KvKey -Prefix prod/ } }
+    ) {
+        $run | Should -Throw $why -ErrorId 'Kv*'
+        Get-Text prod/ | Should -Be $before
+    }
+}

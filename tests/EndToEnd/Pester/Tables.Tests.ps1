@@ -117,12 +117,27 @@ Describe 'Control characters' {
         'Get-KvMember spec-n1; Get-KvKey tables/ -Prefix'
     ) {
         $text = (Invoke-Expression $_ | Out-String -Width 200) -replace '\e\[[0-9;]*m'
-        $text | Should -Match ([regex]::Escape('a\x1b]0;title\x07 b c\u202ed'))
+        $text | Should -Match 'a\\x1b]0;title\\x07( b |`tb`n)c\\u202ed'
         $text | Should -Not -Match "[\x00-\x08\x0b\x0c\x0e-\x1f\u202e]"
     }
 
     It 'are escaped in errors, too' {
         { Get-KvKey -LiteralKey "$escape[2J" } | Should -Throw "The key '\x1b?2J' does not exist."
+    }
+}
+
+Describe 'A difference in white space' {
+    It 'is shown as <shown>' -ForEach @(
+        @{ before = "a`nb"; after = "a`r`nb"; shown = 'a`nb|a`r`nb' }
+        @{ before = 'a b'; after = "a`tb"; shown = 'a b|a`tb' }
+        @{ before = ' a'; after = 'a '; shown = '\x20a|a\x20' }
+        @{ before = 'a\n'; after = "a$([char] 0xa0)"; shown = 'a\n|a\u00a0' }
+        @{ before = 'x' * 50 + "`n"; after = 'x' * 50; shown = "...$('x' * 20)``n|...$('x' * 20)" }
+    ) {
+        Set-KvKey tables/blank $before
+        $row = Set-KvKey tables/blank $after -PassThru
+        $difference = Compare-KvRevision ($row.ModRevision - 1) $row.ModRevision
+        "$($difference.BeforeText)|$($difference.AfterText)" | Should -BeExactly $shown
     }
 }
 

@@ -50,6 +50,7 @@ internal static class CommandTable
         Module(
             $"{All} -Revision $past | Where-Object LeaseId -EQ 0 | Sync-KvKey -Prefix $app/ -Delete",
             Restore),
+        Module("Sync-KvKey -SourcePrefix $app-old/ $app/ -Delete", SyncFromNeighbour),
         Module("Restore-KvKey $app/a -Revision $past -Confirm:$false", RestoreKey),
         Module("Restore-KvKey $app/ -Revision $past -Confirm:$false", Restore),
         Module(

@@ -58,6 +58,9 @@ internal sealed record Effect(Func<Keys, Keys?> Apply)
         Compares = ["app/a", "app/b", "app/e"],
     };
 
+    public static readonly Effect SyncFromNeighbour =
+        Sync with { Apply = keys => keys.RemoveRange(Permanent(keys)).Add("app/a", keys["app-old/a"]) };
+
     public static readonly Effect RestoreKey =
         new(keys => keys.SetItem("app/a", "past")) { Compares = ["app/a"] };
 

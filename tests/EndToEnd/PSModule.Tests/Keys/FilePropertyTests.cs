@@ -14,6 +14,13 @@ public sealed class FilePropertyTests(NodeFixture nodes) : IDisposable
     private static readonly string[] Pieces =
         [.. "a1 #'\"\\${`\n\r\t,=-~ä".Select(character => $"{character}"), ": ", "null"];
 
+    /// <summary>Values that a format may take for another type, or for syntax.</summary>
+    private static readonly string[] Words =
+    [
+        "true", "false", "False", "0", "-0", "007", "-12", "1.10", "0.5", "1e3", "0.0000001", "10MB",
+        "9007199254740993", "0.1234567890123456789", "a\r\nb", "\u2019\u201C\n", "\u2018", "$(a)\t", "a\0",
+    ];
+
     private readonly Random _random = new(TestSeed.Value);
     private readonly Shell _shell = nodes.Connect();
     private readonly string _folder = Directory.CreateDirectory(TestPaths.NewFolder()).FullName;
@@ -53,27 +60,29 @@ public sealed class FilePropertyTests(NodeFixture nodes) : IDisposable
     [InlineData("a.yaml", true)]
     [InlineData("a.toml", false)]
     [InlineData("a.toml", true)]
+    [InlineData("a.psd1", false)]
+    [InlineData("a.psd1", true)]
     [InlineData("a.csv", false)]
     [InlineData("a.env", false)]
     [InlineData("a.jsonl", false)]
     [InlineData("folder/", false)]
-    public void A_sync_after_an_export_changes_nothing(string name, bool asArray)
+    public void An_export_fails_or_imports_to_the_same_keys(string name, bool asArray)
     {
         var path = Path.Combine(_folder, name);
         var isFolder = name.EndsWith('/');
         var exported = 0;
-        for (var round = 0; round < 20; round++)
+        for (var round = 0; round < 60; round++)
         {
-            var keys = Enumerable.Range(0, 4).Select(_ => _prefix + Key(name)).Distinct().ToArray();
-            var values = keys.Select(_ => string.Concat(_random.GetItems(Pieces, _random.Next(5)))).ToArray();
+            var keys = Enumerable.Range(0, 4).Select(_ => _prefix + Key()).Distinct().ToArray();
+            var values = keys.Select(_ => Value()).ToArray();
             _shell.Run("Remove-KvKey $a -Prefix -Force", _prefix).WithoutErrors();
             _shell.Run("0..($a.Count - 1) | % { Set-KvKey $a[$_] $b[$_] }", keys, values).WithoutErrors();
 
             var export = _shell.Run(
                 $"Export-KvKey $a -Prefix $b -Force -AsArray:${asArray} -Delete:${isFolder}", path, _prefix);
 
-            // Only these two formats cannot hold every text.
-            if ((isFolder || name == "a.env") && export.Errors.Count > 0)
+            // Only these formats cannot hold every name and text.
+            if (name is "folder/" or "a.env" or "a.csv" or "a.psd1" && export.Errors.Count > 0)
             {
                 Assert.Equal("KvFormatUnfit", export.ErrorId);
                 continue;
@@ -83,9 +92,16 @@ public sealed class FilePropertyTests(NodeFixture nodes) : IDisposable
             exported++;
             var sync = _shell.Run("Sync-KvKey $a $b -Delete -WhatIf", path, _prefix);
             Assert.Empty(sync.WithoutErrors().Output);
+            _shell.Run("Remove-KvKey $b -Prefix -Force", path, _prefix).WithoutErrors();
+            var import = name == "a.jsonl" ? "Import-KvKey $a" : "Import-KvKey $a -Prefix $b";
+            var imported = _shell.Run(
+                $"$null = {import}; Get-KvKey $b -Prefix | % {{ $_.Key + '=' + $_.Value }}", path, _prefix);
+            Assert.Equal(
+                keys.Zip(values, (key, value) => $"{key}={value}").Order(StringComparer.Ordinal),
+                imported.WithoutErrors().As<string>().Order(StringComparer.Ordinal));
         }
 
-        Assert.NotEqual(0, exported);
+        Assert.InRange(exported, 10, int.MaxValue);
     }
 
     private static JsonNode? Merge(JsonNode? earlier, JsonNode? later)
@@ -114,11 +130,11 @@ public sealed class FilePropertyTests(NodeFixture nodes) : IDisposable
 
     private string Pick(string[] choices) => choices[_random.Next(choices.Length)];
 
-    private string Key(string file)
-    {
-        var parts = file == "a.env" ? 1 : _random.Next(1, 4);
-        return string.Join('/', _random.GetItems<string>([.. Names, "0", "0", "1"], parts));
-    }
+    private string Key() => string.Join(
+        '/', _random.GetItems<string>([.. Names, "A", "a__b", "0", "0", "1"], _random.Next(1, 4)));
+
+    private string Value() =>
+        _random.Next(2) == 0 ? Pick(Words) : string.Concat(_random.GetItems(Pieces, _random.Next(5)));
 
     private JsonObject Map(int depth) =>
         new(Names.Where(_ => _random.Next(2) == 0).ToDictionary(name => name, _ => Node(depth - 1)));

@@ -1,0 +1,73 @@
+using System.Management.Automation;
+using Kv.PowerShell.Errors;
+using Kv.PowerShell.Local;
+
+namespace Kv.PowerShell.Commands;
+
+/// <summary>Presents a folder of keys as the file that an export would write, so that a sync from that folder
+/// follows the rules for files.</summary>
+/// <param name="source">The prefix of the keys.</param>
+/// <param name="destination">The prefix that replaces it.</param>
+/// <param name="separator">The separator in the keys.</param>
+internal sealed class SourceKeys(string source, string destination, string separator)
+{
+    private readonly FileLimits _limits = new(separator);
+
+    public bool IncludesLeased { get; init; }
+
+    public bool ExcludesSecrets { get; init; }
+
+    /// <exception cref="KvValueException">The folder has no keys, has a secret, or exceeds the limits of a
+    /// file.</exception>
+    public async Task<KeyLayer> ReadAsync(ClusterClient client, Call call)
+    {
+        var rows = await ClusterClient.RereadAsync(ReadRowsAsync).ConfigureAwait(false);
+        if (rows.Count == 0)
+        {
+            var message = $"The source '{source}' has no keys to sync. Nothing was written.";
+            throw new KvValueException(KvErrorId.KeyNotFound, ErrorCategory.ObjectNotFound, message);
+        }
+
+        var entries = rows.ConvertAll(EntryOf);
+        return new(source, [.. Lists(entries), .. entries]);
+
+        Task<List<KeyValue>> ReadRowsAsync() =>
+            new RangePager(client, KeyBytes.PrefixRange(KvText.Encode(source)))
+                .ReadAllAsync(call, row => (IncludesLeased || row.Lease == 0) && !OwnKeys.Contains(row));
+    }
+
+    /// <summary>The password of one environment must not replace that of another by default.</summary>
+    private FileEntry EntryOf(KeyValue row)
+    {
+        var key = KvText.Decode(row.Key);
+        if (_limits.Count(key, row.Value) is { } limit)
+        {
+            throw KeyFile.Invalid($"The source '{source}', at '{key}': {limit}.");
+        }
+
+        var copy = destination + key.Substring(source.Length);
+        if (!SecretValues.IsReference(row.Value))
+        {
+            return new(copy, EntryKind.Value, row.Value, 0);
+        }
+
+        const string Advice =
+            "A sync does not copy secrets. Add -ExcludeSecrets to keep the destination's own values.";
+        return ExcludesSecrets
+            ? new(copy, EntryKind.Skipped, null, 0)
+            : throw KvValueException.Secret(key, Advice);
+    }
+
+    private IEnumerable<FileEntry> Lists(List<FileEntry> entries)
+    {
+        var sections =
+            from entry in entries
+            let names = entry.Key.Substring(destination.Length).Split([separator], StringSplitOptions.None)
+            from depth in Enumerable.Range(1, names.Length - 1)
+            group names[depth] by destination + string.Join(separator, names.Take(depth));
+        return
+            from section in sections
+            where ListNames.AreItems([.. section])
+            select new FileEntry(section.Key, EntryKind.List, null, 0);
+    }
+}
