@@ -19,6 +19,12 @@ internal sealed class BlockedDriver(Access access) : LibraryDriver(access, "bloc
             return;
         }
 
+        if (args is [SameSettingsTests.Mode, .. var settings])
+        {
+            SameSettingsTests.RunApplication(settings);
+            return;
+        }
+
         var builder = HostingTests.CreateBuilder(args[0]);
         builder.AddKvClient("kv").Services.AddKvLeaderService<Holder>(args[1]);
         builder.Build().Run();

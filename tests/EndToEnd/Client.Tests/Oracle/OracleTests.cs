@@ -36,6 +36,18 @@ public sealed class OracleTests(OracleTests.Releases releases, ITestOutputHelper
         ["An idle kvctl task run prints nothing"] = "cron sent 288 mails a day.",
         ["Differences mask passwords in every column"] =
             "Selecting Before or After wrote the passwords to the log of a pipeline.",
+        ["An export writes booleans and numbers without quotes"] =
+            "Programs read the text false as true.",
+        ["An export to .psd1 is a PowerShell data file"] =
+            "It replaced a program's settings with JSON lines.",
+        ["A line break in TOML and CSV is LF"] =
+            "A checkout with CRLF changed the values.",
+        ["Differences show white space"] =
+            "A changed line break gave an equal Before and After.",
+        ["kvctl exec reads every --prefix"] =
+            "It dropped all but the last prefix.",
+        ["kvctl exec does not pass on its password or token"] =
+            "The program could use all keys of kvctl's user.",
     };
 
     public static TheoryData<string> Names => [.. Script.All.Select(script => script.Name)];

@@ -1,10 +1,14 @@
 # Scripts that import, export and sync files. docs/internals/writing-tests.md describes the format.
 
 ## export a folder in each format
+# exception: An export writes booleans and numbers without quotes
+# differs: ./out.json, ./out.toml, ./out.yaml
 'jsonl', 'json', 'yaml', 'toml', 'csv' | ForEach-Object { Export-KvKey "out.$_" -Prefix app/ }
 Export-KvKey out.env -Prefix env/
 
 ## export lists as maps, and with another separator
+# exception: An export writes booleans and numbers without quotes
+# differs: ./flat.json, ./map.json
 Export-KvKey map.json -Prefix app/ -AsArray:$false
 Export-KvKey flat.json -Prefix app/ -Separator :
 
@@ -17,13 +21,13 @@ Export-KvKey ./new/ -Prefix app/
 Export-KvKey ./config/ -Prefix flags/ -Force -Delete
 
 ## replace a file, and count its keys
-Set-KvKey count (Export-KvKey app.yaml -Prefix app/ -Force).Count
+Set-KvKey count (Export-KvKey settings.csv -Prefix app/ -Force).Count
 
 ## export a folder with a lock
-Export-KvKey out.json -Prefix deploy/
+Export-KvKey out.csv -Prefix deploy/
 
 ## export expiring keys on request
-Export-KvKey web.json -Prefix web/ -IncludeLeased
+Export-KvKey web.csv -Prefix web/ -IncludeLeased
 
 ## rewrite a config file
 # exception: An export includes expiring keys
@@ -42,9 +46,54 @@ Import-KvKey app.jsonl
 Import-KvKey app.jsonl -Prefix copy/ -IfAbsent
 
 ## export to YAML, and import again after a change
+# exception: An export writes booleans and numbers without quotes
+# differs: ./settings.yaml
 Export-KvKey settings.yaml -Prefix app/
 Set-KvKey app/color red; Set-KvKey app/added 1
 Import-KvKey settings.yaml -Prefix app/
+
+## export text to formats with types
+'json', 'yaml', 'toml' | ForEach-Object { Export-KvKey "out.$_" -Prefix flags/; Export-KvKey "agent.$_" agent }
+
+## export to a PowerShell data file
+# exception: An export to .psd1 is a PowerShell data file
+# differs: ./out.psd1
+Export-KvKey out.psd1 -Prefix app/
+
+## export twice under an unknown name
+1..2 | ForEach-Object { Export-KvKey keys.bak -Prefix app/ -Force }
+
+## export over the settings of a program
+# now ends with: -Format
+Export-KvKey settings.conf -Prefix app/ -Force
+
+## import and export variables with two underscores
+Set-Content in.env 'Db__Host=a'
+Import-KvKey in.env -Prefix vars/
+Export-KvKey out.env -Prefix vars/
+
+## import line breaks from a checkout with CRLF
+# exception: A line break in TOML and CSV is LF
+# differs: crlf/a, crlf/b
+Set-Content in.toml "a = '''x`r`ny'''"
+Set-Content in.csv "Key,Value`r`nb,`"x`r`ny`""
+Import-KvKey in.toml, in.csv -Prefix crlf/
+
+## list a difference in white space
+# exception: Differences show white space
+# differs: ./out.txt
+Set-Content new.yaml 'color: "blue\n"'
+(Sync-KvKey new.yaml app/ -WhatIf).AfterText > out.txt
+
+## import an empty value over a map
+# now ends with: {}
+Set-Content new.yaml 'db:'
+Import-KvKey base.yaml, new.yaml -Prefix new/
+
+## import a name with a colon over a map
+# now ends with: same spelling
+Set-Content new.json '{ "db:host": "live" }'
+Import-KvKey base.yaml, new.json -Prefix new/
 
 ## import each format
 Import-KvKey settings.json -Prefix json/

@@ -46,8 +46,19 @@ kvctl changes --prefix app/ --limit 1 | cut -f4 >out.txt
 kvctl exec --prefix env/ -- sh -c 'echo "$DB_HOST"' >out.txt
 
 ## run a program with two prefixes
-# now ends with: --prefix
+# exception: kvctl exec reads every --prefix
+# differs: ./out.txt
 kvctl exec --prefix env/ --prefix flags/ -- sh -c 'echo "$DB_HOST $beta"' >out.txt
+
+## run a program that reads kvctl's password
+# exception: kvctl exec does not pass on its password or token
+# differs: ./out.txt
+ETCDCTL_PASSWORD=hunter2 kvctl exec --prefix env/ -- sh -c 'echo "$ETCDCTL_PASSWORD"' >out.txt
+
+## run a program without the check of certificates
+# now ends with: --allow
+kvctl put env/NODE_TLS_REJECT_UNAUTHORIZED 0
+kvctl exec --prefix env/ -- true
 
 ## run a program under a lock, and release another lock
 kvctl lock import --reason 'release 7' -- kvctl put imported yes
