@@ -37,12 +37,12 @@ internal abstract class Flag : Option<string>
     public static Flag<string> NonEmptyText(string name, string help, string value = "") =>
         new(name, help, value, text => text, value, null) { NeedsText = true };
 
-    /// <summary>Creates a flag with separated values, which can be repeated.</summary>
-    public static Flag<string> List(string name, string help, string value = "", string separator = ",") =>
+    /// <summary>Creates a flag with comma-separated values, which can be repeated.</summary>
+    public static Flag<string> List(string name, string help, string value = "") =>
         new(name, help, value, text => text, value, null)
         {
             IsList = true,
-            CustomParser = result => string.Join(separator, result.Tokens.Select(token => token.Value)),
+            CustomParser = result => string.Join(',', result.Tokens.Select(token => token.Value)),
         };
 
     /// <summary>Creates a flag that can be repeated, and whose values may contain commas.

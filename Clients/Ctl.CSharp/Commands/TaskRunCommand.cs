@@ -5,9 +5,8 @@ namespace Kv.Ctl.Commands;
 
 internal sealed class TaskRunCommand : CtlCommand
 {
-    private readonly Flag<string> _schedule = Flag.List(
-        "schedule", "When the task is due, as a cron expression such as \"30 1 * * *\". Can be repeated.",
-        separator: TaskSchedule.Separator);
+    private readonly Flag<string> _schedule = Flag.Repeated(
+        "schedule", "When the task is due, as a cron expression such as \"30 1 * * *\". Can be repeated.");
 
     private readonly Flag<string> _zone =
         Flag.Text("time-zone", "IANA or Windows name of the schedule's time zone.", TaskSchedule.DefaultZone);
@@ -94,7 +93,7 @@ internal sealed class TaskRunCommand : CtlCommand
         Invocation.Require(run.Get(_life) > 0, "--ttl must be at least 1");
         return TaskArguments.Parse(() => new TaskCall(
             TaskKeys.Check(run.Words[0]),
-            TaskSchedule.Of(run.Get(_schedule), run.Get(_zone)),
+            TaskSchedule.Of(string.Join(TaskSchedule.Separator, _schedule.GetAll(run.Parsed)), run.Get(_zone)),
             (int)run.Get(_attempts),
             LockNote.OfProcess(null))
         {
