@@ -91,9 +91,10 @@ internal sealed class TaskRunCommand : CtlCommand
             run.Get(_attempts) is >= 1 and <= TaskCall.AttemptsMax,
             $"--max-attempts must be between 1 and {TaskCall.AttemptsMax}");
         Invocation.Require(run.Get(_life) > 0, "--ttl must be at least 1");
+        var cron = string.Join(TaskSchedule.Separator, _schedule.GetAll(run.Parsed));
         return TaskArguments.Parse(() => new TaskCall(
             TaskKeys.Check(run.Words[0]),
-            TaskSchedule.Of(string.Join(TaskSchedule.Separator, _schedule.GetAll(run.Parsed)), run.Get(_zone)),
+            TaskSchedule.Of(cron, run.Get(_zone)),
             (int)run.Get(_attempts),
             LockNote.OfProcess(null))
         {
