@@ -130,7 +130,7 @@ public sealed class ExecTests(TwoStores servers)
     }
 
     [Theory]
-    [InlineData("--prefix=login/ --inherit-login=false", "")]
+    [InlineData("--prefix=login/", "")]
     [InlineData("--prefix=login/ --inherit-login", "ours")]
     [InlineData("--prefix=login/ --prefix=own-login/", "theirs")]
     public async Task The_program_inherits_the_password_only_on_request(string flags, string password)
