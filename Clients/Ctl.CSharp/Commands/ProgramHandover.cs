@@ -27,8 +27,7 @@ internal static partial class ProgramHandover
         using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, one => one.Cancel = true);
         using var quit = PosixSignalRegistration.Create(PosixSignal.SIGQUIT, one => one.Cancel = true);
         using var process = Subprocess.Start(start, program[0]);
-        await process.WaitForExitAsync();
-        return process.ExitCode;
+        return await Subprocess.WaitAsync(process, CancellationToken.None);
     }
 
     private static CtlException Replace(string[] program, IDictionary<string, string?> environment)
