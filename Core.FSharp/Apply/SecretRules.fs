@@ -162,7 +162,9 @@ module internal SecretRules =
 
             for id in (SecretTable.versionsOf holder rest).Keys do
                 if seen.Add id then
-                    table.Versions[id].Holders |> Seq.filter isFormerName |> Seq.iter waiting.Enqueue
+                    table.Versions[id].Holders
+                    |> Seq.filter isFormerName
+                    |> Seq.iter waiting.Enqueue
 
                 if currentId view holder <> id then
                     rest <- SecretTable.release holder id rest

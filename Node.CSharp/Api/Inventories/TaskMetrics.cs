@@ -1,10 +1,10 @@
 using Kv.Client.Core;
 using Kv.Core.Apply;
-using Kv.Node.Api.Inventories;
+using Kv.Node.Diagnostics;
 using Kv.Node.Storage.Values;
 using Prometheus;
 
-namespace Kv.Node.Diagnostics;
+namespace Kv.Node.Api.Inventories;
 
 /// <summary>Counts the scheduled tasks in each state. Metrics need no login, so they have no names of
 /// tasks.</summary>
