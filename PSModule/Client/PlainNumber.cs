@@ -10,9 +10,9 @@ internal static class PlainNumber
     /// <summary>From 2^53, a double cannot hold every integer.</summary>
     private const double ExactLimit = 9007199254740992;
 
-    /// <summary>How PowerShell converts a double to text. A double reproduces any 15 significant
-    /// digits.</summary>
-    private const string DoubleFormat = "G15";
+    /// <summary>A double reproduces every number with this many significant digits. PowerShell shows that
+    /// many.</summary>
+    private const int DoubleDigits = 15;
 
     /// <summary>A result with at most this many significant digits contains no rounding error.</summary>
     private const int ShortDigits = 12;
@@ -36,7 +36,7 @@ internal static class PlainNumber
         }
 
         var real = number is decimal ? double.Parse(text, Culture) : 0;
-        return number is decimal && real.ToString(DoubleFormat, Culture) == text ? real : number;
+        return number is decimal && real.ToString($"G{DoubleDigits}", Culture) == text ? real : number;
     }
 
     /// <summary>Removes the rounding error from the result of a calculation with a double, so that
@@ -65,13 +65,12 @@ internal static class PlainNumber
         return Math.Round(exact, places);
     }
 
-    /// <summary>Returns the operand for <see cref="Round"/>; null for a value whose calculations are
-    /// exact.</summary>
-    public static double? InexactOperand(object? value) => value switch
+    /// <summary>Returns a fraction that <see cref="Parse"/> has returned as a double; null for any other
+    /// value, and if the double would lose digits.</summary>
+    public static double? ToDouble(object? value) => value switch
     {
         double real => real,
-        // A script adds its literals as doubles.
-        decimal fraction when DigitsOf(Format(fraction)!) <= ShortDigits => (double)fraction,
+        decimal fraction when DigitsOf(Format(fraction)!) <= DoubleDigits => (double)fraction,
         _ => null,
     };
 

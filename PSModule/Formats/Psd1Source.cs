@@ -2,6 +2,7 @@
 
 using System;
 using System.Collections.Generic;
+using System.Globalization;
 using System.Linq;
 using System.Management.Automation.Language;
 using Kv.PowerShell.Local;
@@ -57,12 +58,18 @@ internal sealed class Psd1Source(EntrySink add)
     private static string? TextOf(Ast value) => value switch
     {
         StringConstantExpressionAst text => text.Value,
-        ConstantExpressionAst number => number.Extent.Text,
+        ConstantExpressionAst number => SpellingOf(number),
         VariableExpressionAst when IsVariable(value, "$true") => "true",
         VariableExpressionAst when IsVariable(value, "$false") => "false",
         VariableExpressionAst when IsVariable(value, "$null") => null,
         _ => throw Psd1Tokens.NotConstant(Line(value)),
     };
+
+    /// <summary>Only PowerShell knows spellings such as 10MB, so they are stored as their values.</summary>
+    private static string SpellingOf(ConstantExpressionAst number) =>
+        double.TryParse(number.Extent.Text, NumberStyles.Float, CultureInfo.InvariantCulture, out _)
+            ? number.Extent.Text
+            : Convert.ToString(number.Value, CultureInfo.InvariantCulture);
 
     private static bool IsVariable(Ast value, string name) =>
         value.Extent.Text.Equals(name, StringComparison.OrdinalIgnoreCase);

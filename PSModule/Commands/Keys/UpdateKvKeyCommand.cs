@@ -205,7 +205,7 @@ public sealed class UpdateKvKeyCommand : KvConnectedCommandBase, ICommented
         }
 
         var plain = PlainNumber.Format(
-            PlainNumber.InexactOperand(old) is { } operand ? PlainNumber.Round(result, operand) : result);
+            PlainNumber.ToDouble(old) is { } operand ? PlainNumber.Round(result, operand) : result);
         if (plain is null && result is double && old is not null)
         {
             throw KvValueException.InvalidArgument(

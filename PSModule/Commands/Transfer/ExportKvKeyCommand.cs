@@ -58,10 +58,10 @@ public sealed class ExportKvKeyCommand : KvConnectedCommandBase
     public SwitchParameter AsText { get; set; }
 
     /// <summary>Replaces the separator of the keys in the names of a .env file. By default __, which .NET
-    /// reads as the end of a section's name.</summary>
+    /// reads as the end of a section's name. A -Separator that is valid in a name stays.</summary>
     [Parameter]
     [ValidateNotNullOrEmpty]
-    public string VariableSeparator { get; set; } = VariableNames.DefaultSeparator;
+    public string? VariableSeparator { get; set; }
 
     /// <summary>Converts the names of a .env file to upper case.</summary>
     [Parameter]
@@ -190,7 +190,9 @@ public sealed class ExportKvKeyCommand : KvConnectedCommandBase
         using var file = new StreamWriter(part) { NewLine = "\n" };
         try
         {
-            var names = new VariableNames(VariableSeparator, UpperCase, StringComparer.Ordinal, Separator);
+            var isValid = Separator.All(c => char.IsLetterOrDigit(c) || c is '_' or '.' or '-');
+            var replacement = VariableSeparator ?? (isValid ? Separator : VariableNames.DefaultSeparator);
+            var names = new VariableNames(replacement, UpperCase, StringComparer.Ordinal, Separator);
             var form = NoFormulaEscape ? "RawCsv" : $"{format}";
             FormatLibrary.Write(form, file, Separator, AsArray, key => names.Add(key), rows);
         }

@@ -21,7 +21,9 @@ internal static class ValueLiterals
         }
 
         var text = KvText.Decode(value);
+        var number = PlainNumber.Parse(text);
         return text is "true" or "false"
-            || PlainNumber.Parse(text) is double or (long and >= -IntegerMax and <= IntegerMax);
+            || number is long and >= -IntegerMax and <= IntegerMax
+            || PlainNumber.ToDouble(number) is not null;
     }
 }

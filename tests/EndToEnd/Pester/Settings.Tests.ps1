@@ -58,6 +58,11 @@ Describe 'Settings' -Tag Extended {
             Get-Text | Should -BeExactly 'Db/Host=a X__Y=b'
         }
 
+        It 'keep a separator that is valid in a name' {
+            Set-Keys DB_HOST=a
+            Get-Export kept.env @{ Separator = '_' } | Should -BeExactly DB_HOST=a
+        }
+
         It 'are not written if two keys give one variable' {
             Set-Keys Db/Host=a, Db__Host=b
             { Get-Export two.env } | Should -Throw "*'Db/Host' and 'Db__Host'*" -ErrorId 'KvFormatUnfit*'
@@ -71,6 +76,7 @@ Describe 'Settings' -Tag Extended {
             @{ text = '<# note #> [ordered] @{ ''a b'' = @{ using = "x`$y""" ; c = (''it''''s'') } }'; keys = 'a b/c=it''s a b/using=x$y"' }
             @{ text = '@{ a = 1, 2; b = @(@(1, 2); 3); c = @(@(1), @()); d = , @{ e = 1 } }'; keys = 'a/0=1 a/1=2 b/0=1 b/1=2 b/2=3 c/0/0=1 d/0/e=1' }
             @{ text = "@{`r`na = @'`r`n`$(x)`r`n'y'`r`n'@`r`nb = @`"`r`n`"z`"`r`n`"@`r`n}"; keys = "a=`$(x)`n'y' b=`"z`"" }
+            @{ text = '@{ a = 10MB; b = 0x10 }'; keys = 'a=10485760 b=16' }
             @{ text = '# empty'; keys = '' }
         ) {
             Set-Content in.psd1 $text
@@ -136,7 +142,8 @@ Describe 'Settings' -Tag Extended {
     It 'fill the template of the manual, which fails for a missing key' {
         $page = Get-Content "$PSScriptRoot/../../../docs/files.md" -Raw
         Set-Content template.ps1 ([regex]::Match($page, '(?s)## Other formats.*?```powershell(.*?)```').Groups[1].Value)
-        'web/backends/a', 'web/backends/b' | ForEach-Object { Set-KvKey $_ $_[-1] }
+        Set-KvKey web/backends/0 a
+        Set-KvKey web/backends/1 b
         { ./template.ps1 } | Should -Throw '*port*'
         Test-Path web.conf | Should -BeFalse
         Set-KvKey web/port 80
