@@ -88,6 +88,18 @@ public sealed class ExecTests(TwoStores servers)
     }
 
     [Fact]
+    public async Task A_later_list_replaces_the_earlier_one_and_a_later_item_replaces_only_itself()
+    {
+        await PutAsync("early/Hosts/0=dev1", "early/Hosts/1/Name=dev2", "early/Ports/0=1", "early/Ports/1=2");
+        await PutAsync("late/Hosts/0=live", "late/Ports/1=3");
+
+        var result = await ExecAsync("--prefix=early/ --prefix=late/ -- env");
+
+        var variables = result.Output.Split('\n').Where(line => Regex.IsMatch(line, "^(Hosts|Ports)__"));
+        Assert.Equal(["Hosts__0=live", "Ports__0=1", "Ports__1=3"], variables.Order());
+    }
+
+    [Fact]
     public async Task Flags_choose_the_separator_and_upper_case()
     {
         await PutAsync("upper/db/host=a");
