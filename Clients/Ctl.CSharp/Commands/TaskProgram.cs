@@ -11,7 +11,9 @@ internal static class TaskProgram
         try
         {
             ProgramNotStartedException.Wrap(() => Subprocess.Require(program[0]));
+            var isOneLog = OperatingSystem.IsLinux() && SharedOutput.IsOneLog;
             using var tap = ErrorTap.TryStart(turn.Output.Add);
+            using IDisposable? shared = OperatingSystem.IsLinux() && isOneLog ? new SharedOutput() : null;
             var code = await LockProgram.RunAsync(
                 program, turn.VariablesOf(name), turn.Claim, turn.Claim.Keeper!.Ended, ended);
             if (code != 0)

@@ -30,6 +30,17 @@ public sealed class TaskProgramTests(TwoStores servers) : IDisposable
         Assert.Equal($"{lines}end"[^4096..], kept.TrimEnd('\n'));
     }
 
+    [Fact]
+    public async Task A_log_of_both_streams_keeps_their_order()
+    {
+        const string Script = "for i in $(seq 200); do echo out$i; echo err$i >&2; done";
+        var call = $"{KvCtl.InShell} --endpoints={servers.KvUrl} task run mixed '{Schedule}'";
+
+        var log = await Command.RunAsync("sh", "-c", $"{call} -- sh -c '{Script}' 2>&1");
+
+        Assert.Equal(string.Concat(Enumerable.Range(1, 200).Select(i => $"out{i}\nerr{i}\n")), log);
+    }
+
     [Theory]
     [InlineData("interpreter", "#!/missing/sh\n", true)]
     [InlineData("format", "\u007fELF damaged", true)]
