@@ -58,6 +58,20 @@ public sealed partial class InvokeKvTaskCommand
         }
     }
 
+    /// <summary>A call that runs nothing reports a wrong path before the next occurrence is due.</summary>
+    private void RequireFile()
+    {
+        try
+        {
+            _ = FilePath is null ? null : TaskFile.Find(SessionState, FilePath);
+        }
+        catch (TaskNotStartedException problem)
+        {
+            var message = $"The task '{Name}' cannot start on this machine: {problem.Message}";
+            throw new KvValueException(KvErrorId.TaskFailed, ErrorCategory.OperationStopped, message);
+        }
+    }
+
     /// <summary>Runs the script and records its end. Describes a nonzero exit code, and lets the script's own
     /// exceptions pass.</summary>
     private string? Run(TaskTurn turn, KvCall call)
@@ -136,7 +150,7 @@ public sealed partial class InvokeKvTaskCommand
         }
         catch (ApplicationFailedException problem) when (
             problem.InnerException is System.ComponentModel.Win32Exception cause
-            && problem.ErrorRecord.InvocationInfo?.Line == StrictCall.ProgramCall)
+            && call.HasRaised(problem.ErrorRecord))
         {
             // An error from another line belongs to a command that has received the program's output.
             throw new TaskNotStartedException(cause.Message, problem);

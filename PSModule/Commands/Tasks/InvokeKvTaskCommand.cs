@@ -116,6 +116,11 @@ public sealed partial class InvokeKvTaskCommand : TaskCommandBase
             throw new KvValueException(KvErrorId.TaskFailed, ErrorCategory.OperationStopped, message);
         }
 
+        if (start.Turn is null)
+        {
+            RequireFile();
+        }
+
         WriteObject(new KvTaskResult(asked.Name, start.Decision));
     }
 
@@ -130,6 +135,7 @@ public sealed partial class InvokeKvTaskCommand : TaskCommandBase
 
         if (reason == ShouldProcessReason.WhatIf)
         {
+            RequireFile();
             var decision = Send((client, call) => TaskStart.PreviewAsync(client.Core, asked, call));
             WriteInformation(
                 new HostInformationMessage { Message = Printable.Line(decision.Forecast) }, ["PSHOST"]);

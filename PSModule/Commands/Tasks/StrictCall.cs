@@ -9,8 +9,8 @@ internal sealed class StrictCall : IDisposable
 {
     /// <summary>Only the exit code counts. With Stop, Windows PowerShell would end the program at its first
     /// line on a redirected standard error.</summary>
-    public const string ProgramCall = $"${ErrorPreference} = 'Continue'; ${ProgramPreference} = $false; "
-        + "try { & $args[0] $args[1] } catch { throw }";
+    private const string ProgramPreferences =
+        $"${ErrorPreference} = 'Continue'; ${ProgramPreference} = $false; ";
 
     private const string ErrorPreference = "ErrorActionPreference";
 
@@ -60,8 +60,16 @@ internal sealed class StrictCall : IDisposable
         return call;
     }
 
-    public static StrictCall OfProgram(SessionState session, CommandInfo program, object?[] arguments) =>
-        new(session, ScriptBlock.Create(ProgramCall), program, arguments);
+    public static StrictCall OfProgram(SessionState session, CommandInfo program, object?[] arguments)
+    {
+        // On Unix, PowerShell expands the wildcards of every argument that has no quotes.
+        var quoted = string.Concat(arguments.Select((_, index) => $" \"$($args[1][{index}])\""));
+        var call = ProgramPreferences + $"try {{ & $args[0]{quoted} }} catch {{ throw }}";
+        return new(session, ScriptBlock.Create(call), program, arguments);
+    }
+
+    /// <summary>Returns whether an error comes from the call itself.</summary>
+    public bool HasRaised(ErrorRecord error) => error.InvocationInfo?.Line == Words[0].ToString();
 
     public void Dispose() => _created.ForEach(_session.PSVariable.Remove);
 

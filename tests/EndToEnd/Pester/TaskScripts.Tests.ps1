@@ -107,6 +107,16 @@ Describe 'Invoke-KvTask -FilePath' {
         (Get-KvTaskRun code).Outcome | Should -Be Failed
     }
 
+    It 'passes a wildcard to a program as it is' -Tag Unix {
+        New-Program first.sh 'echo "$1"'
+        (Invoke-KvTask wildcard -Schedule $daily -FilePath $TestDrive/first.sh -ArgumentList '/*')[0] | Should -BeExactly '/*'
+    }
+
+    It 'reports a missing file before the task is due' {
+        { Invoke-KvTask early -Schedule '0 0 29 2 +MON' -FilePath $TestDrive/typo.ps1 } | Should -Throw '*typo.ps1*not found*'
+        { Invoke-KvTask early -Schedule $daily -FilePath $TestDrive/typo.ps1 -WhatIf } | Should -Throw '*typo.ps1*not found*'
+    }
+
     It 'gives the attempt back for <File>' -ForEach @(
         @{ File = 'missing.ps1'; Text = $null; Reason = 'not found' }
         @{ File = 'syntax.ps1'; Text = 'if ('; Reason = 'syntax error in line 1' }
