@@ -46,9 +46,9 @@ internal sealed class Occurrences(TaskRecord record, ScheduleNote note, TaskSche
     public TaskRun[] Missed(DateTime before)
     {
         var first = FirstOpen;
-        if (record.LastMissed is { } listed && listed.Occurrence >= first)
+        foreach (var settled in (DateTime?[])[record.LastMissed?.Occurrence, record.Resumed])
         {
-            first = schedule.After(listed.Occurrence);
+            first = settled >= first ? schedule.After(settled.Value) : first;
         }
 
         if (first >= before || record.Suspension is not null)

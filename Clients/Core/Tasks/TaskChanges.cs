@@ -81,12 +81,13 @@ internal static class TaskChanges
         return Append(record, missed) with { Suspension = suspension };
     }
 
-    /// <summary>The task continues like a new one, so the occurrences of the suspension neither run nor
-    /// count as missed.</summary>
+    /// <summary>The task continues like a new one. So only a recent occurrence of the suspension can
+    /// still run, and none counts as missed.</summary>
     public static TaskRecord Resume(TaskRecord record, DateTime now) => record with
     {
         Schedules = Array.ConvertAll(record.Schedules, note => note with { Since = now }),
         Suspension = null,
+        Resumed = now,
     };
 
     private static bool IsOpen(TaskRun run, TaskRun ended) =>

@@ -82,6 +82,9 @@ internal sealed record TaskRecord(ScheduleNote[] Schedules, TaskRun[] Runs, Date
 
     public TaskSuspension? Suspension { get; init; }
 
+    /// <summary>When the latest suspension ended. No earlier occurrence becomes a missed one.</summary>
+    public DateTime? Resumed { get; init; }
+
     /// <summary>The latest attempt that was given back. It is not among the runs, so a broken machine that
     /// calls every minute cannot push them out of the record.</summary>
     public TaskRun? GivenBack { get; init; }

@@ -49,6 +49,11 @@ internal static class TaskRecordText
             lines.Add(Line("suspension", ("at", time), ("author", author), ("comment", comment)));
         }
 
+        if (record.Resumed is { } resumed)
+        {
+            lines.Add(Line("resumed", ("at", resumed)));
+        }
+
         return Join(lines);
     }
 
@@ -74,6 +79,7 @@ internal static class TaskRecordText
                 [.. kinds["request"].Select(line => line.Time("at"))])
             {
                 GivenBack = kinds["given-back"].Select(ReadRun).FirstOrDefault(),
+                Resumed = kinds["resumed"].FirstOrDefault()?.Time("at"),
                 Suspension = kinds["suspension"].Select(ReadSuspension).FirstOrDefault(),
             };
             return record.Schedules.Length > 0 ? record : null;

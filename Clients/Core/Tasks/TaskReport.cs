@@ -121,7 +121,8 @@ internal sealed record TaskReport(string Name, TaskState State, string Detail)
         TaskRecord record, TaskRun? missed, DateTime next, DateTime now, TimeSpan grace)
     {
         var isRunning = record.Last?.Outcome == TaskOutcome.Running;
-        var isBehind = record.Suspension is null && (missed is not null || now - next > grace);
+        var waited = now - TaskTimes.Later(next, record.Resumed ?? next);
+        var isBehind = record.Suspension is null && (missed is not null || waited > grace);
         if (record.Suspension is { } suspension)
         {
             yield return (TaskState.Suspended, $"{suspension}");

@@ -288,6 +288,19 @@ public sealed class TaskRulesTests
     }
 
     [Fact]
+    public void The_last_occurrence_of_a_suspension_is_neither_overdue_nor_missed()
+    {
+        Call("10 01:00", "0 */2 * * *");
+        Store(TaskChanges.Suspend(_task.Record!, new(Time("10 01:10"), "anna on web1", null)));
+
+        Store(TaskChanges.Resume(_task.Record!, Time("11 02:59")));
+
+        Assert.Equal(TaskState.Due, Report("11 03:30").State);
+        Call("11 04:00", "0 */2 * * *");
+        Assert.Equal("10 Succeeded, 11 Succeeded", Runs("11 04:00"));
+    }
+
+    [Fact]
     public void A_run_writes_a_small_part_of_a_full_record()
     {
         for (var count = 0; count < 200; count++)

@@ -77,16 +77,10 @@ internal sealed class TaskOrders(World world, TaskScenario scenario)
             world.Require(hasRun, "task-restart", $"{restart} has never run");
         }
 
-        if (scenario.Timetables is not [var only])
-        {
-            return;
-        }
-
         foreach (var missed in report.Runs.Where(run => run.Outcome == TaskOutcome.Missed))
         {
-            // The last occurrence of a suspension may still run after it, and so may be missed.
-            var isSuspended = _suspensions.Exists(
-                one => one.From < missed.Occurrence && only.Between(missed.Occurrence, one.To).Count > 1);
+            var time = missed.Occurrence;
+            var isSuspended = _suspensions.Exists(one => one.From < time && time <= one.To);
             world.Require(!isSuspended, "task-suspended", $"the suspended task has {missed}");
         }
     }
