@@ -112,8 +112,7 @@ internal sealed class CronText
 
     private string? FindAmbiguity()
     {
-        var hasSeconds = _fields.Length == 6;
-        if (hasSeconds && (_fields[2] == "?" || _fields[4] == "?"))
+        if (_fields.Length == 6 && (_fields[2] == "?" || _fields[4] == "?"))
         {
             string[] aws = [.. _fields.Take(4), NameQuartzDays(_fields[4])];
             return "In AWS, the sixth field is the year. In Kv, the first of six fields is the second. For "
@@ -121,17 +120,19 @@ internal sealed class CronText
         }
 
         var named = NameQuartzDays(Weekday);
-        if (hasSeconds && _fields[DayIndex] == "?" && named != Weekday)
+        if (_fields[DayIndex] == "?" && named != Weekday)
         {
-            return "In Quartz, the day 1 is Sunday. In cron, it is Monday. For the meaning of Quartz, write "
+            return "In Quartz and AWS, the day 1 is Sunday. In cron, it is Monday. For their meaning, write "
                 + $"'{With(WeekdayIndex, named)}'. For the meaning of cron, write '{With(DayIndex, "*")}'.";
         }
 
         if (!IsAny(_fields[DayIndex]) && !IsAny(Weekday) && Weekday[0] != Both)
         {
-            return "It has both a day of the month and a day of the week. If either is enough, as in cron, "
-                + $"give two schedules: '{With(WeekdayIndex, "*")}' and '{With(DayIndex, "*")}'. If both "
-                + $"must match, write '{With(WeekdayIndex, Both + Weekday)}'.";
+            var inCron = _fields[DayIndex][0] == '*' || Weekday[0] == '*' ? "both" : "either";
+            return $"It has a day of the month and a day of the week, of which cron requires {inCron}. If "
+                + $"either is enough, give two schedules: '{With(WeekdayIndex, "*")}' and "
+                + $"'{With(DayIndex, "*")}'. If both must match, write "
+                + $"'{With(WeekdayIndex, Both + Weekday)}'.";
         }
 
         return null;

@@ -23,6 +23,8 @@ public sealed class TaskScheduleTests
     [InlineData("*/60 * * * *", "UTC", "starts again every hour")]
     [InlineData("0 0 */24 * * *", "UTC", "starts again every day")]
     [InlineData("0 0 12 * * ? *", "UTC", "Omit the year")]
+    [InlineData("0 0 1 * 1", "UTC", "cron requires either")]
+    [InlineData("0 0 */2 * 1", "UTC", "cron requires both")]
     [InlineData(Nightly, "Europe/Berln", "'Europe/Berln' is unknown")]
     [InlineData(Nightly, "", "'' is unknown")]
     public void An_invalid_schedule_names_the_mistake(string cron, string zone, string mistake) =>
@@ -36,6 +38,7 @@ public sealed class TaskScheduleTests
     [InlineData("0 0 9 ? * 2-6", "0 0 9 ? * MON-FRI", 261)]
     [InlineData("0 0 9 ? * 6#3", "0 0 9 ? * FRI#3", 12)]
     [InlineData("0 0 9 ? * 6L", "0 0 9 ? * FRIL", 12)]
+    [InlineData("0 6 ? * 6", "0 6 ? * FRI", 53)]
     [InlineData("20 7 * * ? *", "20 7 * * *", 365)]
     [InlineData("0 18 ? * 2-6 *", "0 18 * * MON-FRI", 261)]
     public void An_ambiguous_schedule_is_refused_with_a_spelling_that_works(
