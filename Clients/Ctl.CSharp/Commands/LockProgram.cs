@@ -14,7 +14,7 @@ internal static class LockProgram
 
     /// <summary>Returns the program's exit code.</summary>
     /// <param name="lost">Ends the program and its descendants before the claim can expire.</param>
-    /// <param name="stop">Ends them too, but on Linux they get the <see cref="CleanupTime"/>.</param>
+    /// <param name="stop">Also ends them, but on Linux they get the <see cref="CleanupTime"/>.</param>
     /// <exception cref="ProgramNotStartedException">The program cannot be started.</exception>
     public static async Task<int> RunAsync(
         string[] program, IReadOnlyDictionary<string, string> variables, Claim claim, CancellationToken lost,
