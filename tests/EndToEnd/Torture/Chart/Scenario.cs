@@ -20,6 +20,9 @@ internal sealed class Scenario(Release release)
     private readonly ServiceClients _clients = release.Clients;
     private readonly Endpoint[] _endpoints = release.Endpoints;
 
+    private static string SecretCommand =>
+        """kubectl exec -i kv-0 -- kvctl --user "root:$(head -1 root-password)" secret""";
+
     public async Task RunAsync()
     {
         await release.StepAsync("install", InstallAsync);
@@ -42,12 +45,14 @@ internal sealed class Scenario(Release release)
             await release.StepAsync("grow to five", GrowAsync);
         });
 
+        await _shell.RunAsync($"echo hunter2 | {SecretCommand} put password");
         var last = await CheckedLoad.ReadAllAsync(_endpoints[0].Client);
         await release.StepAsync("wait for the backup", WaitForBackupAsync);
         await release.StepAsync("wipe a majority", WipeMajorityAsync);
         await release.StepAsync("recover from a survivor", () => RecoverAsync(last));
         await release.StepAsync("restore", RestoreAsync);
         await AssertRestoredAsync(last);
+        await AssertSecretAsync();
         await release.StepAsync("start a year later", SkipYearAsync);
         await AssertRestoredAsync(last);
     }
@@ -227,7 +232,10 @@ internal sealed class Scenario(Release release)
         await _shell.RunAsync(
             Documented("Recover from a lost majority").Replace("kv-2", "kv-3", StringComparison.Ordinal));
         await release.VotersAsync(5);
-        Assert.Equal(expected.Rows.Where(row => row.Lease == 0), (await CheckedLoad.ReadAllAsync(_endpoints[0].Client)).Rows.Where(row => row.Lease == 0));
+        var found = await CheckedLoad.ReadAllAsync(_endpoints[0].Client);
+        Assert.Equal(expected.Rows.Where(row => row.Lease == 0), found.Rows.Where(row => row.Lease == 0));
+        Assert.True(found.Revision >= expected.Revision + 1_000_000_000);
+        await AssertSecretAsync();
 
         // Three members are enough for the remaining steps.
         await _shell.RunAsync("helm upgrade kv ./deploy/helm/kv --reuse-values --set replicas=3");
@@ -277,6 +285,9 @@ internal sealed class Scenario(Release release)
             Assert.True(found.Revision >= expected.Revision + 1_000_000_000);
         }
     }
+
+    private async Task AssertSecretAsync() =>
+        Assert.Equal("hunter2", await _shell.RunAsync($"{SecretCommand} get password </dev/null"));
 
     private static Task AssertWaitingAsync(params Pod[] pods) => Task.WhenAll(pods.Select(async pod =>
     {
