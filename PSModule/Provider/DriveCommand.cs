@@ -9,9 +9,10 @@ internal sealed class DriveCommand(bool isUnknown)
 {
     private static readonly ConditionalWeakTable<object, DriveCommand> ByParameters = new();
 
-    /// <summary>The moves of unknown commands, any of which may be the running one.</summary>
+    /// <summary>The moves of unknown commands, any of which may be the running one. Each cluster counts its
+    /// own revisions.</summary>
     [ThreadStatic]
-    private static SortedSet<long>? _unknownMoves;
+    private static ConditionalWeakTable<KvClient, SortedSet<long>>? _unknownMoves;
 
     private readonly Dictionary<KvClient, CommandRevisions> _links = [];
     private readonly SortedSet<long> _transfers = [];
@@ -24,8 +25,9 @@ internal sealed class DriveCommand(bool isUnknown)
 
     /// <summary>Returns the revisions of the copied or moved items that the next item must not overwrite. An
     /// overwritten copy still has its source, but an overwritten move would be lost.</summary>
+    /// <param name="client">The client of the destination.</param>
     /// <param name="sources">The keys of the next item.</param>
-    public SortedSet<long> EarlierItems(List<KeyValue> sources, bool isMove)
+    public SortedSet<long> EarlierItems(KvClient client, List<KeyValue> sources, bool isMove)
     {
         if (!isUnknown || !isMove)
         {
@@ -33,7 +35,7 @@ internal sealed class DriveCommand(bool isUnknown)
         }
 
         // An item that is newer than those moves belongs to a later command.
-        var moves = _unknownMoves ??= [];
+        var moves = (_unknownMoves ??= new()).GetValue(client, static _ => []);
         if (sources.Count > 0 && sources.TrueForAll(row => row.CreateRevision > moves.Max))
         {
             moves.Clear();

@@ -111,7 +111,7 @@ public sealed partial class KvStoreProvider
         var renamings = rows.ConvertAll(row => new Renaming(
             row.Key,
             row.Key.Length < from.Length ? target.Key : KeyBytes.ReplacePrefix(row.Key, from.Length, to)));
-        var earlier = Command.EarlierItems(rows, isMove);
+        var earlier = Command.EarlierItems(PathConnection.Resolve(target.Token).Client, rows, isMove);
         CheckTargets(target, hasContents, renamings, earlier);
         if (renamings.Count == 0)
         {

@@ -39,6 +39,17 @@ Describe 'An object from another cluster' -Tag Extended {
         $key = Get-KvKey tmp/a -Connection $dev
     }
 
+    It 'does not keep a later pipeline from replacing a key' {
+        $ahead = (Set-KvKey tmp/b 1 -PassThru -Connection $dev).ModRevision + 10
+        while ((Set-KvKey tmp/b 1 -PassThru).ModRevision -lt $ahead) { }
+        Get-Item prod:/tmp/b | Move-Item -Destination prod:/tmp/live
+        foreach ($round in 1, 2) {
+            Set-Content dev:/tmp/next $round
+            Get-Item dev:/tmp/next | Move-Item -Destination dev:/tmp/live -Force
+        }
+        Get-Content dev:/tmp/live | Should -Be 2
+    }
+
     It 'is changed in its own cluster: <_>' -ForEach @(
         { Get-KvKey tmp/ -Prefix -Connection $dev | Remove-KvKey }
         { Remove-KvKey $key }
