@@ -77,7 +77,7 @@ Describe 'A cluster with a bucket' {
     It 'is repaired from the backup if that is newer than the survivor' {
         $null = Connect-KvCluster https://b:2379 -CACertificateFile "$env:KV_CLUSTER_HOME/_installed/ops/ca.crt" -Credential $root
         $null = Export-KvProfile "$TestDrive/old"
-        Set-KvKey recent 1
+        Set-KvKey recent hunter2 -Secret
         $seen = Get-Revision
         Wait-Backup
         'b', 'c' | ForEach-Object { ssh $_ systemctl stop kvnode }
@@ -86,7 +86,7 @@ Describe 'A cluster with a bucket' {
         $told = Repair-KvCluster ops (Get-Machine a) -Verbose 4>&1 6>&1 | Where-Object { "$_" -match 'lacks|^Restoring' } | Select-Object -First 3
         "$told" | Should -BeLike 'a: *lacks 2 later revisions. s3://*most recent*Restoring on a'
         $null = Repair-KvCluster ops (Get-Machine a) | Connect-KvCluster -Credential $root
-        Test-KvKey recent | Should -BeTrue
+        Get-KvSecret recent -AsPlainText | Should -Be hunter2
         Get-Revision | Should -BeGreaterThan $seen
         Wait-Backup
     }
