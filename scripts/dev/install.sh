@@ -221,6 +221,8 @@ install_previous() {
     dotnet publish "$sources/${part%:*}" -c Release -o "$folder/${part#*:}" -v quiet --nologo \
       -p:RunAnalyzers=false -p:TreatWarningsAsErrors=false
   done
+  # The deployment cmdlets require exactly the runtime that this file names.
+  sed -i 's/"version": "10\.0\.0"/"version": "11.0.0"/' "$folder/kvnode/kvnode.runtimeconfig.json"
   rm -rf "$sources"
 }
 
