@@ -126,10 +126,6 @@ public abstract class ChangeCommandBase : KvConnectedCommandBase, ICommented
         }
     }
 
-    /// <summary>Writes a line to the console, but not to the pipeline.</summary>
-    private protected void Say(string line) =>
-        WriteInformation(new HostInformationMessage { Message = line }, ["PSHOST"]);
-
     private static string Shown(Review review)
     {
         var lines = review.Change.Differences.Take(ShownMax).Select(review.Describe).Select(static d =>

@@ -256,6 +256,10 @@ public abstract class KvCommandBase : PSCmdlet, IDisposable
         Engine.StopAtErrors(this);
     }
 
+    /// <summary>Writes a line to the console, but not to the pipeline.</summary>
+    private protected void Say(string line) =>
+        WriteInformation(new HostInformationMessage { Message = line }, ["PSHOST"]);
+
     /// <summary>True if the failure ends the script whatever -ErrorAction says. Scripts pass -ErrorAction to
     /// a lookup because they expect a missing key, not an outage or an invalid pattern.</summary>
     private protected virtual bool EndsScript(KvException failure) =>

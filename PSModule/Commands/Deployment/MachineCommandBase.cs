@@ -79,7 +79,7 @@ public abstract class MachineCommandBase : KvCommandBase, IConsole
     {
         if (_shown.Add(text))
         {
-            WriteInformation(new HostInformationMessage { Message = Printable.Text(text) }, ["PSHOST"]);
+            Say(Printable.Text(text));
         }
     }
 

@@ -108,9 +108,12 @@ internal sealed class LeasedScript(KvCommandBase owner, Func<bool> isLost, Func<
     {
         try
         {
-            return NodeProcess.IsWindows ? new ShellJob()
-                : RuntimeInformation.IsOSPlatform(OSPlatform.Linux) ? new ShellWatchdog()
-                : null;
+            if (NodeProcess.IsWindows)
+            {
+                return new ShellJob();
+            }
+
+            return RuntimeInformation.IsOSPlatform(OSPlatform.Linux) ? new ShellWatchdog() : null;
         }
         catch (Win32Exception problem)
         {

@@ -323,7 +323,7 @@ public sealed class RestoreKvSnapshotCommand : NodeProgramCommandBase
             WriteVerbose(string.Join(" ", arguments));
             var report = RunProgram($"Restoring {source} to {directory}", KvErrorId.RestoreFailed, arguments).Trim();
             aside = null;
-            WriteInformation(new HostInformationMessage { Message = report }, ["PSHOST"]);
+            Say(report);
             return report;
         }
         finally

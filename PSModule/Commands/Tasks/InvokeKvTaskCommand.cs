@@ -137,8 +137,7 @@ public sealed partial class InvokeKvTaskCommand : TaskCommandBase
         {
             RequireFile();
             var decision = Send((client, call) => TaskStart.PreviewAsync(client.Core, asked, call));
-            WriteInformation(
-                new HostInformationMessage { Message = Printable.Line(decision.Forecast) }, ["PSHOST"]);
+            Say(Printable.Line(decision.Forecast));
         }
 
         return false;
