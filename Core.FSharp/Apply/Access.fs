@@ -153,6 +153,8 @@ module internal Access =
                 firstOf keys (fun key -> auth.CheckWrite(caller, key, nothing))
             | Command.Secret(SecretChange.Clear(key, rangeEnd)) ->
                 auth.CheckWrite(caller, key, rangeEnd)
+            | Command.Auth(AuthChange.UserOwnPassword(name, _, _)) when name = caller.Name ->
+                auth.CheckUser caller
             | Command.Secret(SecretChange.UseKey _ | SecretChange.Encrypt _)
             | Command.Compact _
             | Command.MemberAdd _

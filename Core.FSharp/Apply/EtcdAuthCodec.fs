@@ -85,21 +85,25 @@ module internal EtcdAuthCodec =
         ProtoWriter.bytes writer 2 (span key)
         ProtoWriter.bytes writer 3 (span rangeEnd)
 
-    /// The field number of a request, and a function that writes its content.
-    let form (change: AuthChange) : struct (int * (FieldWriter -> unit)) =
+    /// The field number of a request, and a function that writes its content. No value if etcd has no such
+    /// request.
+    let form (change: AuthChange) : struct (int * (FieldWriter -> unit)) voption =
+        let field (number: int) (write: FieldWriter -> unit) = ValueSome(struct (number, write))
+
         match change with
-        | AuthChange.Enable -> struct (Enable, ignore)
-        | AuthChange.Disable -> struct (Disable, ignore)
-        | AuthChange.UserAdd(name, hash) -> struct (UserAdd, writeUser name hash)
-        | AuthChange.UserDelete name -> struct (UserDelete, writeTexts name "")
-        | AuthChange.UserPassword(name, hash) -> struct (UserPassword, writePassword name hash)
-        | AuthChange.UserGrant(name, role) -> struct (UserGrant, writeTexts name role)
-        | AuthChange.UserRevoke(name, role) -> struct (UserRevoke, writeTexts name role)
-        | AuthChange.RoleAdd name -> struct (RoleAdd, writeTexts name "")
-        | AuthChange.RoleDelete name -> struct (RoleDelete, writeTexts name "")
-        | AuthChange.RoleGrant(name, permission) -> struct (RoleGrant, writeGrant name permission)
+        | AuthChange.Enable -> field Enable ignore
+        | AuthChange.Disable -> field Disable ignore
+        | AuthChange.UserAdd(name, hash) -> field UserAdd (writeUser name hash)
+        | AuthChange.UserDelete name -> field UserDelete (writeTexts name "")
+        | AuthChange.UserPassword(name, hash) -> field UserPassword (writePassword name hash)
+        | AuthChange.UserOwnPassword _ -> ValueNone
+        | AuthChange.UserGrant(name, role) -> field UserGrant (writeTexts name role)
+        | AuthChange.UserRevoke(name, role) -> field UserRevoke (writeTexts name role)
+        | AuthChange.RoleAdd name -> field RoleAdd (writeTexts name "")
+        | AuthChange.RoleDelete name -> field RoleDelete (writeTexts name "")
+        | AuthChange.RoleGrant(name, permission) -> field RoleGrant (writeGrant name permission)
         | AuthChange.RoleRevoke(name, key, rangeEnd) ->
-            struct (RoleRevoke, writeRevoke name key rangeEnd)
+            field RoleRevoke (writeRevoke name key rangeEnd)
 
     let private readPermission (reader: byref<ProtoReader>) : Permission =
         let mutable message = ProtoReader(reader.Bytes())

@@ -365,7 +365,7 @@ module internal EtcdRequest =
                 ProtoWriter.flag w 1 (target.Length > 0)
                 ProtoWriter.text w 2 target)
         | Command.TokenIssue(user, _, letters) -> field Authenticate (writeToken user letters)
-        | Command.Auth change -> ValueSome(EtcdAuthCodec.form change)
+        | Command.Auth change -> EtcdAuthCodec.form change
         | Command.LeaseExpire _
         | Command.MemberAdd _
         | Command.MemberRemove _

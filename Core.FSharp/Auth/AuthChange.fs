@@ -14,6 +14,9 @@ type AuthChange =
     | UserAdd of Name: string * PasswordHash: string
     | UserDelete of Name: string
     | UserPassword of Name: string * PasswordHash: string
+    /// A user's change of their own password. It must not replace a password that root has set since the
+    /// old one was verified.
+    | UserOwnPassword of Name: string * OldHash: string * PasswordHash: string
     | UserGrant of Name: string * Role: string
     | UserRevoke of Name: string * Role: string
     | RoleAdd of Name: string
@@ -56,6 +59,9 @@ module internal AuthCodec =
 
     [<Literal>]
     let private RoleRevoke = 11uy
+
+    [<Literal>]
+    let private UserOwnPassword = 12uy
 
     let private span (bytes: byte[]) = ReadOnlySpan<byte> bytes
 
@@ -121,6 +127,9 @@ module internal AuthCodec =
         | AuthChange.UserAdd(name, hash) -> writeTwo writer UserAdd name hash
         | AuthChange.UserDelete name -> writeOne writer UserDelete name
         | AuthChange.UserPassword(name, hash) -> writeTwo writer UserPassword name hash
+        | AuthChange.UserOwnPassword(name, oldHash, hash) ->
+            writeTwo writer UserOwnPassword name oldHash
+            writer.Text hash
         | AuthChange.UserGrant(name, role) -> writeTwo writer UserGrant name role
         | AuthChange.UserRevoke(name, role) -> writeTwo writer UserRevoke name role
         | AuthChange.RoleAdd name -> writeOne writer RoleAdd name
@@ -158,6 +167,9 @@ module internal AuthCodec =
         | UserPassword ->
             let struct (name, hash) = readTwo &reader
             AuthChange.UserPassword(name, hash)
+        | UserOwnPassword ->
+            let struct (name, oldHash) = readTwo &reader
+            AuthChange.UserOwnPassword(name, oldHash, reader.Text())
         | UserGrant ->
             let struct (name, role) = readTwo &reader
             AuthChange.UserGrant(name, role)

@@ -94,6 +94,12 @@ module internal AuthEdit =
             let next = User(user.Name, hash, user.Roles)
             changed state (Set.singleton name) (AuthTables.setUser name next)
 
+    let private userOwnPassword (state: AuthState) (name: string) (oldHash: string) (hash: string) =
+        match state.FindUser name with
+        | null -> refused StoreError.UserNotFound state
+        | user when user.PasswordHash <> oldHash -> refused StoreError.AuthOldRevision state
+        | _ -> userPassword state name hash
+
     let private userGrant (state: AuthState) (name: string) (role: string) =
         match state.FindUser name with
         | null -> refused StoreError.UserNotFound state
@@ -249,6 +255,7 @@ module internal AuthEdit =
         | AuthChange.UserAdd(name, hash) -> userAdd state name hash
         | AuthChange.UserDelete name -> userDelete state name
         | AuthChange.UserPassword(name, hash) -> userPassword state name hash
+        | AuthChange.UserOwnPassword(name, oldHash, hash) -> userOwnPassword state name oldHash hash
         | AuthChange.UserGrant(name, role) -> userGrant state name role
         | AuthChange.UserRevoke(name, role) -> userRevoke state name role
         | AuthChange.RoleAdd name -> roleAdd state name

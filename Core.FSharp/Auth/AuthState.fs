@@ -106,7 +106,8 @@ type AuthState
     member this.GrowthOf(change: AuthChange) : int64 =
         match change with
         | AuthChange.UserAdd(name, hash) -> AuthBytes.ofUser (User(name, hash, [||]))
-        | AuthChange.UserPassword(name, hash) ->
+        | AuthChange.UserPassword(name, hash)
+        | AuthChange.UserOwnPassword(name, _, hash) ->
             match this.FindUser name with
             | null -> 0L
             | user ->

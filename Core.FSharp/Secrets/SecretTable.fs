@@ -171,6 +171,12 @@ type SecretState internal (table: SecretTable) =
     /// Null if there is no such version.
     member _.Find(id: Guid) : SecretVersion = SecretTable.find id table
 
+    /// The keys that have this version, or had it before.
+    member _.HoldersOf(id: Guid) : ReadOnlyMemory<byte> seq =
+        match table.Versions.TryGetValue id with
+        | true, held -> held.Holders
+        | _ -> Seq.empty
+
     /// The data keys that a member with this state needs.
     member _.NeededKeys: uint64[] =
         Seq.append table.KeyUse.Keys [ table.DataKey ]

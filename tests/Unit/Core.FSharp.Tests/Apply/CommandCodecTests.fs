@@ -24,6 +24,7 @@ let private changes: AuthChange list =
         AuthChange.UserAdd("naïve", "hash")
         AuthChange.UserDelete "u"
         AuthChange.UserPassword("u", "")
+        AuthChange.UserOwnPassword("u", "old", "new")
         AuthChange.UserGrant("u", "r")
         AuthChange.UserRevoke("u", "r")
         AuthChange.RoleAdd "r"

@@ -55,6 +55,22 @@ let private secured () =
     store
 
 [<Fact>]
+let ``a user changes only their own password, and only the one that was verified`` () =
+    let store = secured ()
+
+    let changeAs (caller: string) (name: string) (oldHash: string) =
+        askAs store (user store caller) (Command.Auth(AuthChange.UserOwnPassword(name, oldHash, "own")))
+
+    Assert.Equal(StoreError.PermissionDenied, changeAs "writer" "reader" "h")
+    Assert.Equal(StoreError.UserNotFound, changeAs "root" "gone" "h")
+    let reset = Command.Auth(AuthChange.UserPassword("reader", "reset"))
+    Assert.Equal(StoreError.None, askAs store (root store) reset)
+    Assert.Equal(StoreError.AuthOldRevision, changeAs "reader" "reader" "h")
+    Assert.Equal("reset", store.State.Auth.FindUser("reader").PasswordHash)
+    Assert.Equal(StoreError.None, changeAs "reader" "reader" "reset")
+    Assert.Equal("own", store.State.Auth.FindUser("reader").PasswordHash)
+
+[<Fact>]
 let ``changes that cannot be are refused with etcd's reasons and change nothing`` () =
     let store = TestStore()
 
