@@ -36,7 +36,10 @@ internal sealed class AuditLog : IDisposable
     private ArrayBufferWriter<byte> _waiting = new();
     private ArrayBufferWriter<byte> _writing = new();
     private long _dropped;
-    private volatile bool _isRotated;
+    private TaskCompletionSource? _flushed;
+
+    /// <summary>Null if the log is a stream or a pipe.</summary>
+    private volatile RotatingFile? _rotated;
 
     /// <exception cref="OptionsException">The file is not writable.</exception>
     public AuditLog(AuditOptions options, ILogger logger)
@@ -52,10 +55,13 @@ internal sealed class AuditLog : IDisposable
         }
     }
 
+    /// <summary>The files of this log; null if it is a stream or a pipe, which cannot be read back.</summary>
+    public RotatingFile? Files => _rotated;
+
     /// <summary>Opens a second file for refused calls; null if this log is never rotated.</summary>
     public AuditLog? OpenForRefusals()
     {
-        if (!_isRotated)
+        if (_rotated is null)
         {
             return null;
         }
@@ -98,6 +104,17 @@ internal sealed class AuditLog : IDisposable
         _hasLines.Set();
     }
 
+    /// <summary>Completes when all earlier lines are in the file, which may be never.</summary>
+    public Task FlushAsync()
+    {
+        lock (_gate)
+        {
+            _flushed ??= new(TaskCreationOptions.RunContinuationsAsynchronously);
+            _hasLines.Set();
+            return _flushed.Task;
+        }
+    }
+
     /// <summary>Writes the remaining lines, unless the disk does not respond.</summary>
     public void Dispose()
     {
@@ -112,8 +129,8 @@ internal sealed class AuditLog : IDisposable
         try
         {
             file = StandardStreams.TryOpen(_options.File) ?? new RotatingFile(_options.File, _options.Rotation, TimeProvider.System);
-            _isRotated = file is RotatingFile && NativeFiles.IsRegular(_options.File);
-            isTorn = _isRotated && IsTorn(_options.File);
+            _rotated = file is RotatingFile rotating && NativeFiles.IsRegular(_options.File) ? rotating : null;
+            isTorn = _rotated is not null && IsTorn(_options.File);
         }
         catch (Exception problem) when (problem is IOException or UnauthorizedAccessException or ArgumentException or NotSupportedException)
         {
@@ -159,10 +176,12 @@ internal sealed class AuditLog : IDisposable
     private void WriteWaiting(Stream file)
     {
         long dropped;
+        TaskCompletionSource? flushed;
         lock (_gate)
         {
             (_waiting, _writing) = (_writing, _waiting);
             (dropped, _dropped) = (_dropped, 0);
+            (flushed, _flushed) = (_flushed, null);
         }
 
         if (dropped > 0)
@@ -173,9 +192,10 @@ internal sealed class AuditLog : IDisposable
             _logger.AuditLinesDropped(_options.File, dropped);
         }
 
-        if (_writing.WrittenCount > 0 && TryWrite(file, _writing.WrittenSpan))
+        if (_writing.WrittenCount == 0 || TryWrite(file, _writing.WrittenSpan))
         {
             _writing.ResetWrittenCount();
+            flushed?.SetResult();
         }
     }
 

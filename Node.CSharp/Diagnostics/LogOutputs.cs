@@ -36,7 +36,11 @@ internal sealed class LogOutputs : WriteOnlyStream
         {
             try
             {
-                if (Path.Exists(name) || !Directory.Exists(Path.GetDirectoryName(Path.GetFullPath(name))))
+                // The node creates its data directory before it opens the audit log.
+                var folder = Path.GetDirectoryName(Path.GetFullPath(name));
+                var isCreated = flag != OutputsFlag
+                    && folder == Path.TrimEndingDirectorySeparator(Path.GetFullPath(options.DataDir));
+                if (Path.Exists(name) || !(isCreated || Directory.Exists(folder)))
                 {
                     // Also open the file for reading, because opening a named pipe only for writing would wait for a reader.
                     FileInUse.Retry(() => File.OpenHandle(name, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite)).Dispose();

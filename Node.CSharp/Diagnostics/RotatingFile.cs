@@ -12,7 +12,7 @@ internal sealed class RotatingFile : WriteOnlyStream
 {
     private const string TimeFormat = "yyyy-MM-dd'T'HH-mm-ss.fff";
 
-    private const string Compressed = ".gz";
+    public const string Compressed = ".gz";
 
     private readonly string _path;
     private readonly string _stem;
@@ -31,6 +31,9 @@ internal sealed class RotatingFile : WriteOnlyStream
         _extension = Path.GetExtension(_path);
         _stem = _path[..^_extension.Length] + "-";
     }
+
+    /// <summary>The path of the current file.</summary>
+    public string Current => _path;
 
     /// <summary>Opens a file for appending. Other processes may also read, move and append to it. A new file is private, because
     /// it can contain keys. After a rotation, the new file gets the mode of the old one, so that operators have to grant access
@@ -87,6 +90,17 @@ internal sealed class RotatingFile : WriteOnlyStream
         }
     }
 
+    /// <summary>Returns the rotated files, newest first. Files with other names are ignored.</summary>
+    public (string File, DateTime Time)[] OlderFiles() =>
+    [
+        .. Directory.GetFiles(Path.GetDirectoryName(_path)!)
+            .Where(file => file.StartsWith(_stem, StringComparison.Ordinal))
+            .Select(file => (File: file, Time: TimeOf(file)))
+            .Where(older => older.Time is not null)
+            .Select(older => (older.File, older.Time!.Value))
+            .OrderByDescending(older => older.Value),
+    ];
+
     protected override void Dispose(bool disposing)
     {
         _file.Dispose();
@@ -139,17 +153,6 @@ internal sealed class RotatingFile : WriteOnlyStream
         _file.Dispose();
         _file = next;
     }
-
-    /// <summary>Returns the rotated files, newest first. Files with other names are ignored.</summary>
-    private (string File, DateTime Time)[] OlderFiles() =>
-    [
-        .. Directory.GetFiles(Path.GetDirectoryName(_path)!)
-            .Where(file => file.StartsWith(_stem, StringComparison.Ordinal))
-            .Select(file => (File: file, Time: TimeOf(file)))
-            .Where(older => older.Time is not null)
-            .Select(older => (older.File, older.Time!.Value))
-            .OrderByDescending(older => older.Value),
-    ];
 
     private DateTime? TimeOf(string file)
     {

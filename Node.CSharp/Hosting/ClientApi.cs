@@ -16,6 +16,7 @@ using Kv.Node.Api.Locks;
 using Kv.Node.Api.Maintenance;
 using Kv.Node.Api.Responses;
 using Kv.Node.Api.Secrets;
+using Kv.Node.Api.Security;
 using Kv.Node.Api.Watch;
 using Kv.Node.Diagnostics;
 using Kv.Node.Engine;
@@ -89,6 +90,8 @@ internal static class ClientApi
             .AddSingleton<KvCalls>()
             .AddSingleton<ChangeCalls>()
             .AddSingleton<SecretCalls>()
+            .AddSingleton<SecurityCalls>()
+            .AddSingleton<AuditCalls>()
             .AddSingleton(LargeRequests.OfProcess())
             .AddSingleton<LeaseCalls>()
             .AddSingleton<ClusterCalls>()

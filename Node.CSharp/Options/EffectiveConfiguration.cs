@@ -22,8 +22,16 @@ internal static class EffectiveConfiguration
     /// <summary>Formats only settings that differ from their defaults.</summary>
     public static string DescribeChanges(NodeOptions options)
     {
-        var defaults = OptionsLoader.Load([], new Dictionary<string, string>()).Options;
+        var defaults = LoadDefaults();
         return Describe(options, FlagTable.Rows.Where(row => FlagValue.Show(row.Read(options)) != FlagValue.Show(row.Read(defaults))));
+    }
+
+    /// <summary>Returns all settings that have an effect.</summary>
+    public static IEnumerable<(OptionFlag Flag, string Value, string Default)> List(NodeOptions options)
+    {
+        var defaults = LoadDefaults();
+        return FlagTable.Rows.Where(IsShown)
+            .Select(row => (row, Show(row, row.Read(options)), Show(row, row.Read(defaults))));
     }
 
     internal static string Describe(NodeOptions options, IEnumerable<OptionFlag> rows)
@@ -32,7 +40,7 @@ internal static class EffectiveConfiguration
         using (var json = new Utf8JsonWriter(buffer, WriterOptions))
         {
             json.WriteStartObject();
-            foreach (var row in rows.Where(row => row.Kind is not (FlagKind.Control or FlagKind.Legacy) && row.NoEffect is null))
+            foreach (var row in rows.Where(IsShown))
             {
                 WriteValue(json, row, row.Read(options));
             }
@@ -43,24 +51,25 @@ internal static class EffectiveConfiguration
         return Encoding.UTF8.GetString(buffer.WrittenSpan);
     }
 
+    private static NodeOptions LoadDefaults() => OptionsLoader.Load([], new Dictionary<string, string>()).Options;
+
+    private static bool IsShown(OptionFlag row) => row.HasEffect && row.Kind != FlagKind.Control;
+
+    private static string Show(OptionFlag row, object value) =>
+        row.IsSecret && value is not "" ? Mask : UrlCredentials.Hide(FlagValue.Show(value));
+
     private static void WriteValue(Utf8JsonWriter json, OptionFlag row, object value)
     {
         switch (value)
         {
-            case "":
-                json.WriteString(row.Name, "");
-                break;
-            case var _ when row.IsSecret:
-                json.WriteString(row.Name, Mask);
-                break;
-            case bool flag:
+            case bool flag when !row.IsSecret:
                 json.WriteBoolean(row.Name, flag);
                 break;
-            case long number:
+            case long number when !row.IsSecret:
                 json.WriteNumber(row.Name, number);
                 break;
             default:
-                json.WriteString(row.Name, UrlCredentials.Hide(FlagValue.Show(value)));
+                json.WriteString(row.Name, Show(row, value));
                 break;
         }
     }

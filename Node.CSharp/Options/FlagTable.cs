@@ -192,7 +192,8 @@ internal static partial class FlagTable
 
     private static IEnumerable<OptionFlag> AuditRows() =>
     [
-        Text("audit-log", Logging, "PATH", "File that records who changed what, without values, as one JSON object per line.",
+        Text("audit-log", Logging, "PATH",
+            "File that records who changed what, without values; auto for audit.log in the data directory.",
             (o, v) => o with { Audit = o.Audit with { File = v } }, o => o.Audit.File),
         Boolean("audit-log-reads", Logging, "Also record who read what.",
             (o, v) => o with { Audit = o.Audit with { IncludesReads = v } }, o => o.Audit.IncludesReads),

@@ -308,6 +308,12 @@ internal sealed record InitialMember(string Name, IReadOnlyList<Uri> PeerUrls);
 
 internal sealed record AuditOptions
 {
+    /// <summary>The path that stands for a file in the data directory, which works on every system.</summary>
+    public const string Auto = "auto";
+
+    /// <summary>The name of that file, without its extension.</summary>
+    public const string AutoName = "audit";
+
     /// <summary>Path of the file; empty to disable the audit log.</summary>
     public string File { get; init; } = "";
 

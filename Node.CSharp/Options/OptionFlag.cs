@@ -36,6 +36,13 @@ internal sealed record OptionFlag(
     /// <summary>Whether the value is a comma-separated list.</summary>
     public bool IsList => Placeholder.EndsWith(",...", StringComparison.Ordinal);
 
+    /// <summary>Whether the members of a healthy cluster may have different values, because the setting
+    /// describes one machine, or how that member first joined.</summary>
+    public bool IsIndividual =>
+        Placeholder is "PATH" or "URL,..." or "OUTPUT,..."
+        || Name.StartsWith("initial-cluster", StringComparison.Ordinal)
+        || Name is "name" or "host" or "join" or "cluster-key-hosts" or "distributed-tracing-instance-id";
+
     /// <summary>Whether the flag may be given without a value.</summary>
     public bool IsBoolean => Kind is FlagKind.Boolean or FlagKind.Legacy;
 

@@ -32,6 +32,12 @@ internal static class OptionsValidator
                 ? options.InitialCluster
                 : [new InitialMember(options.Name, options.InitialAdvertisePeerUrls)],
         };
+        if (options.Audit.File == AuditOptions.Auto)
+        {
+            var file = Path.Combine(options.DataDir, AuditOptions.AutoName + ".log");
+            options = options with { Audit = options.Audit with { File = file } };
+        }
+
         CheckUrls(options, given);
         options = options.WithClusterKey();
         JoinSettings.RequirePeerCertificates(options);

@@ -63,6 +63,7 @@ internal static class DataDirectory
     public static bool IsPart(string name) =>
         name is Member or Fixtures or LostAndFound or ".lock"
         || name.StartsWith(SalvagedDirectory.KeptName, StringComparison.Ordinal)
+        || name.StartsWith(AuditOptions.AutoName, StringComparison.Ordinal)
         || name.EndsWith(".unfinished", StringComparison.Ordinal)
         || name.EndsWith(WalFormat.Suffix, StringComparison.Ordinal)
         || name.EndsWith(WalFormat.TemporarySuffix, StringComparison.Ordinal);

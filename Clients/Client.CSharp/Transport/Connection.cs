@@ -90,8 +90,13 @@ internal sealed class Connection : IDisposable
 
     public void Dispose() => Core.Dispose();
 
-    private MemberChannel CreateChannel(Member member) =>
-        new(Settings, Endpoints.First(endpoint => endpoint.Text == member.Address), member);
+    /// <summary>A call for one member may use an address that is not one of the endpoints.</summary>
+    private MemberChannel CreateChannel(Member member)
+    {
+        var endpoint = Endpoints.FirstOrDefault(endpoint => endpoint.Text == member.Address)
+            ?? (Settings with { Endpoints = [member.Address] }).ParseEndpoints()[0];
+        return new(Settings, endpoint, member);
+    }
 
     private Exception CreateException(Failure failure)
     {

@@ -220,6 +220,12 @@ internal sealed class MemberChannel : IMemberLink
             ClearSecretsRequest clear => Send(Rpc.ClearSecrets, clear.ToWire(), SecretWire.ToCore),
             ReplaceDataKeyRequest => Send(Rpc.ReplaceDataKey, new(), SecretWire.ToCore),
             SaveDataKeysRequest => Send(Rpc.SaveDataKeys, new(), SecretWire.ToCore),
+            ListAccessRequest access => Send(Rpc.ListAccess, access.ToWire(), SecurityWire.ToCore),
+            ListOwnAccessRequest => Send(Rpc.ListOwnAccess, new(), SecurityWire.ToCore),
+            ChangeOwnPasswordRequest password =>
+                Send(Rpc.ChangeOwnPassword, password.ToWire(), done => new() { Header = done.Header.ToCore() }),
+            SearchAuditRequest search => Send(Rpc.SearchAudit, search.ToWire(), SecurityWire.ToCore),
+            ListSettingsRequest => Send(Rpc.ListSettings, new(), SecurityWire.ToCore),
             LeaseCheckRequest check => Send(
                 Rpc.LeaseTimeToLive, new() { ID = check.Id },
                 lease => LeaseOf(lease.Header, lease.ID, lease.TTL)),
@@ -235,10 +241,8 @@ internal sealed class MemberChannel : IMemberLink
                 status => new ClockResponse { Header = status.Header.ToCore(), Time = status.Time }),
             AuthStatusRequest =>
                 Send(Rpc.AuthStatus, new(), status => new() { Header = status.Header.ToCore() }),
-            // This client does not follow the members.
-            MemberListRequest list => Send(
-                Rpc.MemberList, new() { Linearizable = list.Linearizable },
-                members => new MemberListResponse { Header = members.Header.ToCore() }),
+            MemberListRequest list =>
+                Send(Rpc.MemberList, new() { Linearizable = list.Linearizable }, Wire.ToCore),
             _ => throw new ArgumentOutOfRangeException(nameof(request)),
         };
 

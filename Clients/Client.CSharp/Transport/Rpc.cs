@@ -5,6 +5,7 @@ using Grpc.Core;
 using Kv.Node.Protos;
 using Changes = Kv.Node.Protos.Changes;
 using Secrets = Kv.Node.Protos.Secrets;
+using Security = Kv.Node.Protos.Security;
 using Kv.Node.Protos.Health;
 
 namespace Kv.Client.Transport;
@@ -40,6 +41,21 @@ internal static class Rpc
 
     public static Method<Secrets.SaveDataKeysRequest, Secrets.SaveDataKeysResponse> SaveDataKeys =>
         Get(ref field, "kvpb.Secrets");
+
+    public static Method<Security.ListAccessRequest, Security.ListAccessResponse> ListAccess =>
+        Get(ref field, "kvpb.Security");
+
+    public static Method<Security.ListOwnAccessRequest, Security.ListAccessResponse> ListOwnAccess =>
+        Get(ref field, "kvpb.Security");
+
+    public static Method<Security.ChangeOwnPasswordRequest, Security.ChangeOwnPasswordResponse> ChangeOwnPassword =>
+        Get(ref field, "kvpb.Security");
+
+    public static Method<Security.SearchAuditRequest, Security.SearchAuditResponse> SearchAudit =>
+        Get(ref field, "kvpb.Security");
+
+    public static Method<Security.ListSettingsRequest, Security.ListSettingsResponse> ListSettings =>
+        Get(ref field, "kvpb.Security");
 
     public static Method<WatchRequest, WatchResponse> Watch => Get(ref field, "etcdserverpb.Watch", MethodType.DuplexStreaming);
 

@@ -145,6 +145,22 @@ internal static class Wire
         ReplacedClusters = [.. status.ReplacedClusters],
     };
 
+    public static MemberListResponse ToCore(this Proto.MemberListResponse list) => new()
+    {
+        Header = list.Header.ToCore(),
+        Members =
+        [
+            .. list.Members.Select(member => new ListedMember
+            {
+                Id = member.ID,
+                Name = member.Name,
+                PeerUrls = [.. member.PeerURLs],
+                ClientUrls = [.. member.ClientURLs],
+                IsLearner = member.IsLearner,
+            }),
+        ],
+    };
+
     public static WatchResponse ToCore(this Proto.WatchResponse response) => new()
     {
         Header = response.Header.ToCore(),

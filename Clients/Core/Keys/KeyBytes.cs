@@ -67,9 +67,40 @@ internal static class KeyBytes
         ? Compare(range.Key, key) <= 0 && IsBefore(key, end)
         : Compare(range.Key, key) == 0;
 
-    /// <summary>Both ranges must have an end.</summary>
     public static bool Overlaps(this RangeRequest range, RangeRequest other) =>
-        IsBefore(range.Key, other.RangeEnd!) && IsBefore(other.Key, range.RangeEnd!);
+        Overlap(range.Key, range.RangeEnd, other.Key, other.RangeEnd);
+
+    /// <summary>True if two ranges have a key in common. A range without an end is a single key.</summary>
+    public static bool Overlap(byte[] key, byte[]? end, byte[] otherKey, byte[]? otherEnd) =>
+        Reaches(key, end, otherKey) && Reaches(otherKey, otherEnd, key);
+
+    /// <summary>Returns a range as users type it: a key, a folder such as job/, or a prefix such as job*.
+    /// Returns null for any other range, and if the text would be ambiguous.</summary>
+    public static string? Spell(byte[] start, byte[]? end)
+    {
+        var text = KvText.Decode(start);
+        if (end is not null && IsOpen(end))
+        {
+            return Compare(start, Open) <= 0 ? "*" : null;
+        }
+
+        if (text.Length == 0 || text.IndexOfAny(['*', '?']) >= 0 || !KvText.IsText(text))
+        {
+            return null;
+        }
+
+        var isFolder = text[text.Length - 1] == '/';
+        if (end is null || end.Length == 0)
+        {
+            return isFolder ? null : text;
+        }
+
+        var prefix = isFolder ? text : text + "*";
+        return Compare(PrefixEnd(start), end) == 0 ? prefix : null;
+    }
+
+    /// <summary>Returns a range for a table.</summary>
+    public static string Show(byte[] start, byte[]? end) => Spell(start, end) ?? Describe(start, end);
 
     /// <summary>Returns a text for messages, such as "prefix 'job/'".</summary>
     public static string Describe(byte[] start, byte[]? end)
@@ -88,6 +119,10 @@ internal static class KeyBytes
             ? $"prefix '{KvText.Decode(start)}'"
             : $"keys from '{KvText.Decode(start)}' to '{KvText.Decode(end)}'";
     }
+
+    /// <summary>True if a range does not end before this key.</summary>
+    private static bool Reaches(byte[] start, byte[]? end, byte[] key) =>
+        end is { Length: > 0 } ? IsBefore(key, end) : Compare(key, start) <= 0;
 
     private static bool IsBefore(byte[] key, byte[] end) => IsOpen(end) || Compare(key, end) < 0;
 }

@@ -26,6 +26,7 @@ internal static class RequestSubject
         DeleteRangeRequest delete => [KeyBytes.Describe(delete.Key, delete.RangeEnd)],
         WatchCreateRequest watch => [KeyBytes.Describe(watch.Key, watch.RangeEnd)],
         ChangeListRequest list => [KeyBytes.Describe(list.Key, list.RangeEnd)],
+        ListAccessRequest access => [KeyBytes.Describe(access.Key, access.RangeEnd)],
         StoreSecretsRequest store => store.Secrets.Select(secret => KeyBytes.Describe(secret.Key, null)),
         ReadSecretsRequest read => read.Keys.Select(key => KeyBytes.Describe(key, null)),
         ClearSecretsRequest clear => [KeyBytes.Describe(clear.Key, clear.RangeEnd)],

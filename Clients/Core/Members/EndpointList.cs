@@ -113,7 +113,7 @@ internal sealed class EndpointList : IDisposable
         Array.ForEach(all, member => member.Dispose());
     }
 
-    private static string[] UrlsOf(ListedMember member) => [.. Normalize(member.ClientUrls ?? [])];
+    public static string[] UrlsOf(ListedMember member) => [.. Normalize(member.ClientUrls ?? [])];
 
     private static IEnumerable<string> Normalize(IEnumerable<string> urls) => urls
         .Select(url => Uri.TryCreate(url, UriKind.Absolute, out var uri) ? uri : null)

@@ -6,6 +6,7 @@ using Kv.Node.Api.Grpc;
 using Kv.Node.Api.Identity;
 using Kv.Node.Api.Identity.Kerberos;
 using Kv.Node.Engine.Replication;
+using Kv.Node.Options;
 using Kv.Node.Platform;
 using Kv.Node.Protocol;
 using Kv.Node.Protos;
@@ -16,10 +17,20 @@ namespace Kv.Node.Api.Auth;
 /// <summary>Handles the Auth service for gRPC and JSON. Methods throw <see cref="EtcdException"/>.</summary>
 internal sealed class AuthCalls(
     ReplicatedStore store, ResponseHeaders headers, Passwords passwords, PasswordLogins logins,
-    ITokens tokens, IdentityLogins? identities = null)
+    ITokens tokens, NodeOptions options, IdentityLogins? identities = null)
 {
-    public async ValueTask<AuthEnableResponse> EnableAsync(AuthEnableRequest request, Caller caller, CallToken token) =>
-        new() { Header = await ChangeAsync(AuthChange.Enable, caller, token) };
+    public async ValueTask<AuthEnableResponse> EnableAsync(AuthEnableRequest request, Caller caller, CallToken token)
+    {
+        var auth = (await store.ReadAsync(token)).Auth;
+        if (!auth.IsEnabled && AwaitsPassword(auth))
+        {
+            throw new EtcdException(
+                StatusCode.FailedPrecondition,
+                "auth: root has no password yet, so nobody could manage the cluster: set one first");
+        }
+
+        return new() { Header = await ChangeAsync(AuthChange.Enable, caller, token) };
+    }
 
     public async ValueTask<AuthDisableResponse> DisableAsync(AuthDisableRequest request, Caller caller, CallToken token) =>
         new() { Header = await ChangeAsync(AuthChange.Disable, caller, token) };
@@ -96,9 +107,10 @@ internal sealed class AuthCalls(
 
         // As in etcd, the password of a new user comes before its hash.
         var hashed = request.Password.Length == 0 ? request.HashedPassword : "";
+        var password = request.IgnorePassword ? "" : request.Password;
         var hash = request.Options?.NoPassword == true
             ? ""
-            : await passwords.ChooseHashAsync(request.Password, hashed, token);
+            : await passwords.ChooseHashAsync(password, hashed, token);
         return new AuthUserAddResponse
         {
             Header = await ChangeAsync(AuthChange.NewUserAdd(request.Name, hash), caller, token),
@@ -229,6 +241,15 @@ internal sealed class AuthCalls(
         var change = AuthChange.NewRoleRevoke(request.Role, request.Key.ToByteArray(), request.RangeEnd.ToByteArray());
         return new AuthRoleRevokePermissionResponse { Header = await ChangeAsync(change, caller, token) };
     }
+
+    /// <summary>True if root was created for a later password, as by a sync of users, and no administrator
+    /// has another way to log in.</summary>
+    private bool AwaitsPassword(AuthState auth) =>
+        auth.FindUser(Names.RootUser) is { HasPassword: true }
+        && !options.ClientTls.LogsInByCertificate
+        && identities?.Kerberos.IsConfigured != true
+        && !auth.Users.Any(user =>
+            Passwords.IsSet(user) && (user.Name == Names.RootUser || user.Roles.Contains(Names.RootRole)));
 
     private async ValueTask<ResponseHeader> ChangeAsync(AuthChange change, Caller caller, CallToken token)
     {

@@ -7,6 +7,7 @@ using Google.Protobuf;
 using Grpc.Core;
 using Kv.Node.Api.Auth;
 using Kv.Node.Api.Kv;
+using Kv.Node.Api.Security;
 using Kv.Node.Diagnostics;
 using Kv.Node.Engine.Joining;
 using Kv.Node.Engine.Replication;
@@ -14,6 +15,7 @@ using Kv.Node.Options;
 using Kv.Node.Protocol;
 using Kv.Node.Protos;
 using Kv.Node.Protos.Changes;
+using Kv.Node.Protos.Health;
 
 namespace Kv.Node.Api.Grpc;
 
@@ -65,10 +67,16 @@ internal sealed class CallLog : IDisposable
         _audit = options.Audit.File.Length > 0 ? new AuditLog(options.Audit, logger) : null;
         _refusals = _audit?.OpenForRefusals();
         _store = store;
+        WriteMark(AuditMarks.Started);
     }
+
+    public bool IncludesReads => _includesReads;
 
     /// <summary>True if every call is logged, so that its caller must be identified.</summary>
     public bool IsOn => _audit is not null || _isDebug;
+
+    /// <summary>Returns the log that has this kind of call; null if there is none.</summary>
+    public AuditLog? LogOf(bool isRefused) => isRefused ? _refusals : _audit;
 
     public bool IsSlow(TimeSpan took) => _slow > TimeSpan.Zero && took > _slow;
 
@@ -88,7 +96,7 @@ internal sealed class CallLog : IDisposable
                 call.Request?.CalculateSize() ?? 0, call.Response?.CalculateSize() ?? 0);
         }
 
-        if (_audit is not null && (_includesReads || IsRefusal(call.Error) || !IsRead(call)))
+        if (_audit is not null && (_includesReads || IsRefusal(call.Error) || !IsRead(call)) && !IsProbe(call))
         {
             WriteAudit(call);
         }
@@ -154,6 +162,7 @@ internal sealed class CallLog : IDisposable
 
     public void Dispose()
     {
+        WriteMark(AuditMarks.Stopped);
         _audit?.Dispose();
         _refusals?.Dispose();
     }
@@ -165,6 +174,17 @@ internal sealed class CallLog : IDisposable
         AlarmRequest alarm => alarm.Action == AlarmRequest.Types.AlarmAction.Get,
         DowngradeRequest downgrade => downgrade.Action == DowngradeRequest.Types.DowngradeAction.Validate,
         _ => call.Rpc.IsRead,
+    };
+
+    /// <summary>True if a client has only tested its connection, and has learned nothing about any key.
+    /// etcdctl does that by reading the key "health", and the module by reading a zero byte.</summary>
+    private static bool IsProbe(in CallReport call) => call.Request switch
+    {
+        HealthCheckRequest or StatusRequest or AuthStatusRequest or MemberListRequest => call.Error is null,
+        RangeRequest { RangeEnd.IsEmpty: true, Key.Span: var key }
+            when key is [0] || key.SequenceEqual("health"u8) =>
+            call.Response is RangeResponse { Count: 0 } || call.Error?.StatusCode == StatusCode.PermissionDenied,
+        _ => false,
     };
 
     /// <summary>True if the caller was denied access.</summary>
@@ -213,6 +233,11 @@ internal sealed class CallLog : IDisposable
             CallSubject.Write(json, call.Request, call.Response);
         }
 
+        if (call.Error is null && _store.State.Secrets is { IsEnabled: true } secrets)
+        {
+            SecretSubject.WriteCopies(json, call.Request, secrets);
+        }
+
         if (call.Origin.Caller?.Comment is { } comment)
         {
             CallSubject.WriteText(json, "comment", comment);
@@ -230,6 +255,27 @@ internal sealed class CallLog : IDisposable
         }
 
         End(json, call.Took, IsRefused(call));
+    }
+
+    /// <summary>A search finds crashes by these lines, and the periods in which reads were not
+    /// logged.</summary>
+    private void WriteMark(string mark)
+    {
+        if (_audit?.Files is null)
+        {
+            return;
+        }
+
+        var (json, state) = (Begin(), _store.State);
+        WriteTime(json);
+        json.WriteString("log", mark);
+        json.WriteBoolean("reads", _includesReads);
+        if (mark == AuditMarks.Started && state.Revision <= 1 && state.AppliedIndex >= _store.RecoveredIndex)
+        {
+            json.WriteBoolean("empty", true);
+        }
+
+        _audit.Write(EndLine(json));
     }
 
     private static Utf8JsonWriter Begin()
@@ -284,18 +330,22 @@ internal sealed class CallLog : IDisposable
     private void End(Utf8JsonWriter json, TimeSpan took, bool isRefused)
     {
         json.WriteNumber("duration_ms", Math.Round(took.TotalMilliseconds, 3));
-        json.WriteEndObject();
-        json.Flush();
-        var buffer = _buffer!;
-        buffer.Write("\n"u8);
         if (isRefused && _refusals is not null)
         {
-            _refusals.Write(buffer.WrittenSpan);
+            _refusals.Write(EndLine(json));
         }
         else
         {
-            _audit!.Write(buffer.WrittenSpan, isMinor: isRefused);
+            _audit!.Write(EndLine(json), isMinor: isRefused);
         }
+    }
+
+    private static ReadOnlySpan<byte> EndLine(Utf8JsonWriter json)
+    {
+        json.WriteEndObject();
+        json.Flush();
+        _buffer!.Write("\n"u8);
+        return _buffer!.WrittenSpan;
     }
 
     private static long RevisionOf(IMessage? response) => response switch

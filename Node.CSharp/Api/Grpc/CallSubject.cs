@@ -9,6 +9,7 @@ using Kv.Node.Protos.Changes;
 using Kv.Node.Protos.Elections;
 using Kv.Node.Protos.Locks;
 using Kv.Node.Protos.Secrets;
+using Kv.Node.Protos.Security;
 
 namespace Kv.Node.Api.Grpc;
 
@@ -24,6 +25,8 @@ internal static class CallSubject
     /// <summary>Maximum number of operations logged per transaction.</summary>
     private const int OperationsMax = 100;
 
+    private static readonly ByteString FirstKey = ByteString.CopyFrom(0);
+
     /// <summary>Writes the subject of a request, and the parts of its response that identify it. The writer must be inside an
     /// object.</summary>
     public static void Write(Utf8JsonWriter json, IMessage? request, IMessage? response)
@@ -37,6 +40,12 @@ internal static class CallSubject
                 break;
             case RangeRequest range:
                 WriteRange(json, range.Key, range.RangeEnd);
+                WriteReadRevision(json, range.Revision);
+                if (range.CountOnly)
+                {
+                    json.WriteBoolean("count_only", true);
+                }
+
                 break;
             case DeleteRangeRequest delete:
                 WriteRange(json, delete.Key, delete.RangeEnd);
@@ -65,7 +74,9 @@ internal static class CallSubject
                 json.WriteNumber("compact_revision", compaction.Revision);
                 break;
             case WatchCreateRequest watch:
-                WriteRange(json, watch.Key, watch.RangeEnd);
+                // To a watch, an empty key is the first one.
+                WriteRange(json, watch.Key.IsEmpty ? FirstKey : watch.Key, watch.RangeEnd);
+                WriteReadRevision(json, watch.StartRevision);
                 break;
             case LockRequest locking:
                 WriteKey(json, "name", locking.Name.Span);
@@ -192,6 +203,9 @@ internal static class CallSubject
             case AuthUserChangePasswordRequest user:
                 WriteNames(json, user.Name);
                 break;
+            case ChangeOwnPasswordRequest user:
+                WriteNames(json, user.Name);
+                break;
             case AuthUserGrantRoleRequest grant:
                 WriteNames(json, grant.User, grant.Role);
                 break;
@@ -225,6 +239,14 @@ internal static class CallSubject
         WriteKey(json, "range_end", rangeEnd.Span);
     }
 
+    private static void WriteReadRevision(Utf8JsonWriter json, long revision)
+    {
+        if (revision > 0)
+        {
+            json.WriteNumber("read_revision", revision);
+        }
+    }
+
     private static void WriteDeleted(Utf8JsonWriter json, DeleteRangeResponse? response)
     {
         if (response is not null)
@@ -252,17 +274,15 @@ internal static class CallSubject
             json.WriteBoolean("succeeded", response.Succeeded);
         }
 
-        var written = 0;
+        var written = new LoggedOperations(OperationsMax);
         json.WriteStartArray("operations");
         WriteOperations(json, txn, response, ref written);
         json.WriteEndArray();
-        if (written > OperationsMax)
-        {
-            json.WriteNumber("operations_left_out", written - OperationsMax);
-        }
+        written.WriteOmitted(json);
     }
 
-    private static void WriteOperations(Utf8JsonWriter json, TxnRequest txn, TxnResponse? response, ref int written)
+    private static void WriteOperations(
+        Utf8JsonWriter json, TxnRequest txn, TxnResponse? response, ref LoggedOperations written)
     {
         if (response is null)
         {
@@ -278,7 +298,8 @@ internal static class CallSubject
     }
 
     private static void WriteOperations(
-        Utf8JsonWriter json, RepeatedField<RequestOp> operations, RepeatedField<ResponseOp>? responses, ref int written)
+        Utf8JsonWriter json, RepeatedField<RequestOp> operations, RepeatedField<ResponseOp>? responses,
+        ref LoggedOperations written)
     {
         for (var i = 0; i < operations.Count; i++)
         {
@@ -287,7 +308,7 @@ internal static class CallSubject
             {
                 WriteOperations(json, operation.RequestTxn, responses?[i].ResponseTxn, ref written);
             }
-            else if (++written <= OperationsMax)
+            else if (written.TryAdd(operation))
             {
                 json.WriteStartObject();
                 WriteOperation(json, operation, responses?[i]);

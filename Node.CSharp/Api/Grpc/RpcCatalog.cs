@@ -6,12 +6,14 @@ using Kv.Node.Api.Lease;
 using Kv.Node.Api.Locks;
 using Kv.Node.Api.Maintenance;
 using Kv.Node.Api.Secrets;
+using Kv.Node.Api.Security;
 using Kv.Node.Protos;
 using Kv.Node.Protos.Changes;
 using Kv.Node.Protos.Elections;
 using Kv.Node.Protos.Health;
 using Kv.Node.Protos.Locks;
 using Kv.Node.Protos.Secrets;
+using Kv.Node.Protos.Security;
 
 namespace Kv.Node.Api.Grpc;
 
@@ -51,6 +53,8 @@ internal sealed class RpcCatalog(
     KvCalls kv,
     ChangeCalls changes,
     SecretCalls secrets,
+    SecurityCalls security,
+    AuditCalls audit,
     LargeRequests large,
     LeaseCalls lease,
     ClusterCalls cluster,
@@ -64,6 +68,7 @@ internal sealed class RpcCatalog(
     private const string KvName = "etcdserverpb.KV";
     private const string ChangesName = "kvpb.Changes";
     private const string SecretsName = "kvpb.Secrets";
+    private const string SecurityName = "kvpb.Security";
     private const string LeaseName = "etcdserverpb.Lease";
     private const string ClusterName = "etcdserverpb.Cluster";
     private const string MaintenanceName = "etcdserverpb.Maintenance";
@@ -122,6 +127,26 @@ internal sealed class RpcCatalog(
     public UnaryRpc<SaveDataKeysRequest, SaveDataKeysResponse> SaveDataKeys { get; } = new(
         gate, new(SecretsName, "SaveDataKeys", AccessRule.Root, "/v3/secrets/datakey/save"),
         secrets.SaveDataKeysAsync);
+
+    public UnaryRpc<ListAccessRequest, ListAccessResponse> ListAccess { get; } = new(
+        gate, new(SecurityName, "ListAccess", AccessRule.Root, "/v3/security/access") { IsRead = true },
+        security.ListAccessAsync);
+
+    public UnaryRpc<ListOwnAccessRequest, ListAccessResponse> ListOwnAccess { get; } = new(
+        gate, new(SecurityName, "ListOwnAccess", AccessRule.User, "/v3/security/access/own") { IsRead = true },
+        security.ListOwnAccessAsync);
+
+    public UnaryRpc<ChangeOwnPasswordRequest, ChangeOwnPasswordResponse> ChangeOwnPassword { get; } = new(
+        gate, new(SecurityName, "ChangeOwnPassword", AccessRule.User, "/v3/security/password"),
+        security.ChangeOwnPasswordAsync);
+
+    public UnaryRpc<SearchAuditRequest, SearchAuditResponse> SearchAudit { get; } = new(
+        gate, new(SecurityName, "SearchAudit", AccessRule.Root, "/v3/security/audit") { IsRead = true },
+        audit.SearchAsync, static _ => true);
+
+    public UnaryRpc<ListSettingsRequest, ListSettingsResponse> ListSettings { get; } = new(
+        gate, new(SecurityName, "ListSettings", AccessRule.Root, "/v3/security/settings") { IsRead = true },
+        security.ListSettingsAsync, static _ => true);
 
     public UnaryRpc<LeaseGrantRequest, LeaseGrantResponse> LeaseGrant { get; } = new(
         gate, new(LeaseName, "LeaseGrant", AccessRule.User, "/v3/lease/grant"), lease.GrantAsync);

@@ -2,6 +2,8 @@ using System.Text.Json;
 using Google.Protobuf;
 using Kv.Core.Secrets;
 using Kv.Node.Api.Secrets;
+using Kv.Node.Protos;
+using Kv.Node.Protos.Changes;
 using Kv.Node.Protos.Secrets;
 
 namespace Kv.Node.Api.Grpc;
@@ -31,9 +33,38 @@ internal static class SecretSubject
     public static void Write(Utf8JsonWriter json, ReadSecretsRequest request, ReadSecretsResponse? response) =>
         Write(json, response?.Secrets ?? request.Keys.Select(key => new Secret { Key = key }));
 
-    private static void Write(Utf8JsonWriter json, IEnumerable<Secret> secrets)
+    /// <summary>Writes the other keys of the secrets that a request puts. A copy gives its author the value
+    /// without a read of the original key.</summary>
+    public static void WriteCopies(Utf8JsonWriter json, IMessage? request, SecretState state)
     {
-        json.WriteStartArray("secrets");
+        if (request is PutRequest single && SecretReference.IdIn(single.Value.Span) == Guid.Empty)
+        {
+            return;
+        }
+
+        var sources =
+            from put in PutsOf(request)
+            from holder in state.HoldersOf(SecretReference.IdIn(put.Value.Span))
+            where !holder.Span.SequenceEqual(put.Key.Span)
+            select new Secret { Key = UnsafeByteOperations.UnsafeWrap(holder), Reference = put.Value };
+        if (sources.Any())
+        {
+            Write(json, sources, "copied_secrets");
+        }
+    }
+
+    private static IEnumerable<PutRequest> PutsOf(IMessage? request) => request switch
+    {
+        PutRequest put => [put],
+        ApplyRequest { CheckOnly: false } change => PutsOf(change.Txn),
+        TxnRequest txn => txn.Success.Concat(txn.Failure)
+            .SelectMany(operation => PutsOf(operation.RequestPut ?? (IMessage?)operation.RequestTxn)),
+        _ => [],
+    };
+
+    private static void Write(Utf8JsonWriter json, IEnumerable<Secret> secrets, string name = "secrets")
+    {
+        json.WriteStartArray(name);
         foreach (var secret in secrets.Take(SecretCalls.KeysMax))
         {
             json.WriteStartObject();

@@ -142,6 +142,12 @@ internal sealed class SecretKeeper(
         return id;
     }
 
+    /// <summary>Returns why a member may run a release without secrets, which is one before 0.8.0; null if
+    /// none does.</summary>
+    public async Task<string?> FindEarlierReleaseAsync(CallToken token) => store.State.Secrets.IsEnabled
+        ? null
+        : await changes.TryRequireAsync(token) ?? await exchange.FindObstacleAsync(store.State);
+
     /// <summary>A member of an earlier release would exit at the first entry with a secret.</summary>
     private async Task RequireSupportAsync(CallToken token)
     {
@@ -151,8 +157,7 @@ internal sealed class SecretKeeper(
             return;
         }
 
-        var obstacle = await changes.TryRequireAsync(token) ?? await exchange.FindObstacleAsync(state);
-        if (obstacle is not null)
+        if (await FindEarlierReleaseAsync(token) is { } obstacle)
         {
             throw SecretErrors.NotEnabled(obstacle);
         }
