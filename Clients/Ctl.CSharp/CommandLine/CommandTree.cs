@@ -52,6 +52,9 @@ internal static class CommandTree
         ("role", () => new CommandGroup(
             "role", "Manages roles.", new RoleAddCommand(), new RoleDeleteCommand(), new RoleGetCommand(), new RoleListCommand(),
             new RoleGrantCommand(), new RoleRevokeCommand())),
+        ("access", () => new AccessCommand()),
+        ("audit", () => new AuditCommand()),
+        ("settings", () => new SettingsCommand()),
         ("identity", () => new IdentityCommand()),
         ("version", () => new VersionCommand()),
         ("options", () => new OptionsCommand()),

@@ -176,8 +176,27 @@ internal sealed class UserPasswordCommand : CtlCommand
         request.MustTakeEffect = true;
         using var connection = await run.ConnectAsync();
         Connector.RequirePrivate(connection.Settings);
-        var response = await connection.WriteAsync(Rpc.UserChangePassword, request);
+        var response = await ChangeAsync(connection, request);
         run.Print(Reply.Of(response, response.Header, output => output.Line("Password updated")));
+    }
+
+    /// <summary>A user without the role root changes their own password with the one of their login.</summary>
+    private static async Task<AuthUserChangePasswordResponse> ChangeAsync(
+        Connection connection, AuthUserChangePasswordRequest request)
+    {
+        var settings = connection.Settings;
+        try
+        {
+            return await connection.WriteAsync(Rpc.UserChangePassword, request);
+        }
+        catch (KvException denied) when (denied.IsRefusal(RpcCode.PermissionDenied)
+            && !ProgramName.IsEtcdctl && settings is { LogsIn: true, Identity: null } && settings.User == request.Name)
+        {
+            var old = Credentials.Read(settings, connection.Endpoints[0]).Password;
+            var changed = await new SecurityClient(connection.Core, CancellationToken.None)
+                .ChangeOwnPasswordAsync(request.Name, old, request.Password);
+            return new() { Header = changed.Header.ToWire() };
+        }
     }
 }
 

@@ -59,7 +59,7 @@ internal static class RevisionTimes
         }
     }
 
-    private static DateTimeOffset Parse(string text)
+    public static DateTimeOffset Parse(string text)
     {
         try
         {

@@ -102,7 +102,7 @@ internal sealed class GoJson
         return this;
     }
 
-    private GoJson Raw(string text)
+    public GoJson Raw(string text)
     {
         Separate();
         _text.Append(text);
