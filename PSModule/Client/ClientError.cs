@@ -1,5 +1,4 @@
 using System.Management.Automation;
-using System.Security.Cryptography.X509Certificates;
 using Kv.PowerShell.Client.Json;
 using Kv.PowerShell.Errors;
 
@@ -116,6 +115,13 @@ internal static class ClientError
         return new(KvErrorId.ClusterMismatch, ErrorCategory.InvalidData, message) { EndsCommand = true };
     }
 
+    /// <summary>The error for one member of a review. It does not end the command, which still has the results
+    /// of the other members.</summary>
+    public static KvRequestException NotAsked(MemberFailure failure) => new(
+        ErrorCategory.ResourceUnavailable,
+        Printable.Line($"The result lacks member {failure.Member}: {failure.Cause.Message.TrimEnd('.')}."),
+        failure.Cause);
+
     public static string Sentence(string text) =>
         char.ToUpperInvariant(text[0]) + text.Substring(1).TrimEnd('.') + ".";
 
@@ -179,14 +185,9 @@ internal static class ClientError
     private static string? SubjectOf(object? request, KvException refusal, KvClientOptions options)
     {
         var leases = RequestSubject.LeasesOf(request).ToList();
-        // Without a password, the server sees the name in the client certificate.
-        var certificate = options.Token is null ? options.ClientIdentity?.Certificate : null;
         return refusal switch
         {
-            { ErrorId: KvErrorId.PermissionDenied } =>
-                RequestSubject.Join(
-                    options.UserName ?? certificate?.GetNameInfo(X509NameType.SimpleName, false),
-                    Things(request)),
+            { ErrorId: KvErrorId.PermissionDenied } => RequestSubject.Join(options.CallerName, Things(request)),
             KvRevisionException =>
                 RevisionOf(request) is > 0 and var revision ? $"revision {revision}" : null,
             { ErrorId: KvErrorId.LeaseNotFound } when leases.Count > 0 => RequestSubject.Join(null, leases),

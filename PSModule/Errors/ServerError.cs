@@ -24,7 +24,10 @@ internal static class ServerError
         KvStatusCode.DeadlineExceeded => new KvTimeoutException(message),
         KvStatusCode.Unauthenticated => AuthFailed(message),
         KvStatusCode.PermissionDenied =>
-            new KvAuthorizationException(KvErrorId.PermissionDenied, ErrorCategory.PermissionDenied, message),
+            new KvAuthorizationException(KvErrorId.PermissionDenied, ErrorCategory.PermissionDenied, message)
+            {
+                RecommendedAction = "Get-KvAccess lists the keys and folders that you may use.",
+            },
         KvStatusCode.OutOfRange when Has(message, "compacted") =>
             new KvRevisionException(KvErrorId.RevisionCompacted, message)
             {

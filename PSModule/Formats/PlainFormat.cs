@@ -63,6 +63,13 @@ public static class PlainFormat
         write();
     }
 
+    /// <summary>Writes a map as YAML. Each value is a map of the same type, a list of objects, a value in
+    /// bytes, or an array of strings, which is written on one line.</summary>
+    /// <param name="text">Receives the file.</param>
+    /// <param name="map">The names and their values.</param>
+    public static void WriteYaml(TextWriter text, List<(string Name, object Value)> map) =>
+        YamlSink.Write(text, map);
+
     internal static byte[] Bytes(string text) => Strict.GetBytes(text);
 
     /// <summary>The value as text; null if it is not text.</summary>

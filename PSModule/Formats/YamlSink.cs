@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Generic;
 using System.IO;
 using System.Text.RegularExpressions;
 using Kv.Yaml;
@@ -19,12 +20,17 @@ internal static class YamlSink
     /// <summary>Text of several lines that a block scalar preserves exactly.</summary>
     private static readonly Regex Lines = new(@"^([!-~]([ -~]*[!-~])?\n)([ -~]*[!-~]\n|\n)*([ -~]*[!-~])?\z");
 
-    public static void Write(TextWriter text, KeyTree root)
+    public static void Write(TextWriter text, KeyTree root) => WriteDocument(text, yaml => Write(yaml, root));
+
+    public static void Write(TextWriter text, List<(string Name, object Value)> map) =>
+        WriteDocument(text, yaml => WritePart(yaml, map));
+
+    private static void WriteDocument(TextWriter text, Action<Emitter> write)
     {
         var yaml = new Emitter(text, new EmitterSettings().WithBestWidth(int.MaxValue));
         yaml.Emit(new StreamStart());
         yaml.Emit(new DocumentStart(null, null, isImplicit: true));
-        Write(yaml, root);
+        write(yaml);
         yaml.Emit(new DocumentEnd(isImplicit: true));
         yaml.Emit(new StreamEnd());
     }
@@ -55,6 +61,39 @@ internal static class YamlSink
             }
 
             yaml.Emit(new MappingEnd());
+        }
+    }
+
+    private static void WritePart(Emitter yaml, object part)
+    {
+        switch (part)
+        {
+            case byte[] value:
+                yaml.Emit(Content(value));
+                break;
+            case string text:
+                yaml.Emit(Text(text, ScalarStyle.DoubleQuoted));
+                break;
+            case List<(string Name, object Value)> map:
+                yaml.Emit(new MappingStart());
+                foreach (var (name, value) in map)
+                {
+                    WritePart(yaml, name);
+                    WritePart(yaml, value);
+                }
+
+                yaml.Emit(new MappingEnd());
+                break;
+            default:
+                var style = part is string[] ? SequenceStyle.Flow : SequenceStyle.Block;
+                yaml.Emit(new SequenceStart(AnchorName.Empty, TagName.Empty, true, style));
+                foreach (var item in (IEnumerable<object>)part)
+                {
+                    WritePart(yaml, item);
+                }
+
+                yaml.Emit(new SequenceEnd());
+                break;
         }
     }
 

@@ -14,6 +14,8 @@ internal sealed class UserRequest
 
     public bool? MustTakeEffect { get; set; }
 
+    public bool? IgnorePassword { get; set; }
+
     public UserOptions? Options { get; set; }
 
     public string? Role { get; set; }

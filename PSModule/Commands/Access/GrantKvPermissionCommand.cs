@@ -11,8 +11,11 @@ namespace Kv.PowerShell.Commands;
 [OutputType(typeof(void))]
 public sealed class GrantKvPermissionCommand : PermissionCommandBase
 {
-    /// <summary>The access to grant.</summary>
-    [Parameter(Mandatory = true, Position = 2)]
+    /// <summary>The access to grant. For a piped permission, the default is its own access.</summary>
+    [Parameter(ParameterSetName = "Key", Mandatory = true, Position = 2)]
+    [Parameter(ParameterSetName = "Prefix", Mandatory = true, Position = 2)]
+    [Parameter(ParameterSetName = "Range", Mandatory = true, Position = 2)]
+    [Parameter(ParameterSetName = ByPermission)]
     public KvAccess Access { get; set; }
 
     private protected override bool RefusesPatterns => true;
@@ -28,14 +31,15 @@ public sealed class GrantKvPermissionCommand : PermissionCommandBase
             throw KeyAdvice.BeyondFolder(name, "/", $"{name}-other");
         }
 
+        var access = InputObject is null || IsTyped(nameof(Access)) ? Access : InputObject.Access;
         var permission = new Permission
         {
-            Type = Access.ToString().ToUpperInvariant(),
+            Type = access.ToString().ToUpperInvariant(),
             Key = keys.Start,
             RangeEnd = keys.End,
         };
         var request = new RoleNameRequest(role, permission);
         ConfirmAndSend(
-            $"role '{role}'", $"Grant {Access} on {keys.Description}", "/v3/auth/role/grant", request);
+            $"role '{role}'", $"Grant {access} on {keys.Description}", "/v3/auth/role/grant", request);
     }
 }

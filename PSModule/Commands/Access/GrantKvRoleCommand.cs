@@ -4,7 +4,8 @@ using Kv.PowerShell.Client.Json;
 namespace Kv.PowerShell.Commands;
 
 /// <summary>Grants roles to users.</summary>
-[Cmdlet(VerbsSecurity.Grant, "KvRole", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.Medium)]
+[Cmdlet(VerbsSecurity.Grant, "KvRole", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.Medium,
+    DefaultParameterSetName = ByName)]
 [OutputType(typeof(void))]
 public sealed class GrantKvRoleCommand : RoleGrantCommandBase
 {

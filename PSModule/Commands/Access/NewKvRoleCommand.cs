@@ -1,4 +1,5 @@
 using System.Management.Automation;
+using Kv.PowerShell.Access;
 using Kv.PowerShell.Client.Json;
 using Kv.PowerShell.Model;
 
@@ -18,6 +19,7 @@ public sealed class NewKvRoleCommand : KvConnectedCommandBase
     /// <inheritdoc/>
     protected override void ProcessRecord() => ForEach(Name, name =>
     {
+        AccessPolicy.RequireName(name);
         if (ConfirmAndSend($"role '{name}'", "Add", "/v3/auth/role/add", new RoleNameRequest(name)))
         {
             WriteObject(new KvRole(name, []));

@@ -1,6 +1,7 @@
 using System.Management.Automation;
 using System.Net;
 using System.Security;
+using Kv.PowerShell.Access;
 using Kv.PowerShell.Client.Json;
 using Kv.PowerShell.Errors;
 using Kv.PowerShell.Model;
@@ -46,6 +47,7 @@ public sealed class NewKvUserCommand : KvConnectedCommandBase
 
     private void Add(string name, SecureString? password)
     {
+        AccessPolicy.RequireName(name);
         if (!NoPassword && password is null)
         {
             throw KvValueException.Conflict($"The user '{name}' needs a password, because -NoPassword is "

@@ -2,17 +2,26 @@ using System.Management.Automation;
 using System.Text.RegularExpressions;
 using Kv.PowerShell.Client;
 using Kv.PowerShell.Errors;
+using Kv.PowerShell.Model;
 
 namespace Kv.PowerShell.Commands;
 
 /// <summary>Base class of the cmdlets that change the permissions of roles.</summary>
 public abstract class PermissionCommandBase : KvConnectedCommandBase
 {
+    private protected const string ByPermission = "InputObject";
+
     private static readonly Regex Wildcard = new("(?<!`)[*?]");
     private static readonly Regex EscapedWildcard = new("`([*?])");
 
-    /// <summary>The names of the roles.</summary>
-    [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
+    /// <summary>The names of the roles. For a piped permission, the default is its own role.</summary>
+    [Parameter(ParameterSetName = "Key", Mandatory = true, Position = 0, ValueFromPipeline = true,
+        ValueFromPipelineByPropertyName = true)]
+    [Parameter(ParameterSetName = "Prefix", Mandatory = true, Position = 0, ValueFromPipeline = true,
+        ValueFromPipelineByPropertyName = true)]
+    [Parameter(ParameterSetName = "Range", Mandatory = true, Position = 0, ValueFromPipeline = true,
+        ValueFromPipelineByPropertyName = true)]
+    [Parameter(ParameterSetName = ByPermission, Position = 0)]
     [Alias("Name")]
     [ValidateNotNullOrEmpty]
     [ArgumentCompleter(typeof(KvRoleCompleter))]
@@ -44,6 +53,11 @@ public abstract class PermissionCommandBase : KvConnectedCommandBase
     [KeyTransformation]
     public string? To { get; set; }
 
+    /// <summary>A permission from the property Permission of a role.</summary>
+    [Parameter(ParameterSetName = ByPermission, Mandatory = true, ValueFromPipeline = true)]
+    [ValidateNotNull]
+    public KvPermission? InputObject { get; set; }
+
     private protected override bool FollowsInput => true;
 
     /// <summary>False for a revocation, which must reach every permission that exists.</summary>
@@ -52,6 +66,12 @@ public abstract class PermissionCommandBase : KvConnectedCommandBase
     /// <inheritdoc/>
     protected override void ProcessRecord()
     {
+        if (InputObject is { } permission)
+        {
+            ForEach(Role.Length > 0 ? Role : [permission.Role], role => Change(role, permission.Keys));
+            return;
+        }
+
         var keys = Keys();
         var looksLikeFolder = keys.IsSingle && Key.EndsWith("/", StringComparison.Ordinal);
         if (looksLikeFolder && KeyAdvice.ForOne(Key) is { } advice)

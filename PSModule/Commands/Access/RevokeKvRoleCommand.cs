@@ -4,7 +4,8 @@ using Kv.PowerShell.Client.Json;
 namespace Kv.PowerShell.Commands;
 
 /// <summary>Revokes roles from users.</summary>
-[Cmdlet(VerbsSecurity.Revoke, "KvRole", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.Medium)]
+[Cmdlet(VerbsSecurity.Revoke, "KvRole", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.Medium,
+    DefaultParameterSetName = ByName)]
 [OutputType(typeof(void))]
 public sealed class RevokeKvRoleCommand : RoleGrantCommandBase
 {

@@ -2,6 +2,7 @@ using System.Management.Automation;
 using System.Net;
 using System.Security;
 using Kv.PowerShell.Client.Json;
+using Kv.PowerShell.Errors;
 
 namespace Kv.PowerShell.Commands;
 
@@ -29,19 +30,45 @@ public sealed class SetKvUserCommand : KvConnectedCommandBase
     [ValidateNotNull]
     public PSCredential? Credential { get; set; }
 
+    /// <summary>Your current password. With it, you can change your own password without being root.</summary>
+    [Parameter]
+    [SecretTransformation]
+    [ValidateNotNull]
+    public SecureString? OldPassword { get; set; }
+
     private protected override bool FollowsInput => true;
 
     /// <inheritdoc/>
     protected override void ProcessRecord()
     {
         var name = Credential?.UserName ?? Name;
-        var request = new UserRequest
-        {
-            Name = name,
-            Password = new NetworkCredential(string.Empty, Credential?.Password ?? Password).Password,
-            MustTakeEffect = true,
-        };
+        var password = new NetworkCredential(string.Empty, Credential?.Password ?? Password).Password;
         Try(name, () =>
-            ConfirmAndSend($"user '{name}'", "Change the password", "/v3/auth/user/changepw", request));
+        {
+            if (OldPassword is null)
+            {
+                Reset(name, password);
+            }
+            else if (ShouldProcess($"user '{name}'", "Change the password"))
+            {
+                var old = new NetworkCredential(string.Empty, OldPassword).Password;
+                Send((client, call) => new SecurityClient(client.Core, call).ChangeOwnPasswordAsync(name, old, password));
+                Say("The password has been changed. Connect again with the new password.");
+            }
+        });
+    }
+
+    private void Reset(string name, string password)
+    {
+        try
+        {
+            var request = new UserRequest { Name = name, Password = password, MustTakeEffect = true };
+            ConfirmAndSend($"user '{name}'", "Change the password", "/v3/auth/user/changepw", request);
+        }
+        catch (KvException failure) when (failure.ErrorId == KvErrorId.PermissionDenied)
+        {
+            (failure.Advice, failure.RecommendedAction) = ("To change your own password, add -OldPassword.", null);
+            throw;
+        }
     }
 }

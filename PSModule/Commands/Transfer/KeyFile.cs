@@ -47,6 +47,12 @@ internal sealed class KeyFile(string path, KvFileFormat format, string separator
     public static KvValueException Invalid(string message) =>
         new(KvErrorId.ExportInvalid, ErrorCategory.InvalidData, message);
 
+    /// <exception cref="KvValueException">The file is not text.</exception>
+    public static string ReadText(string path, KvFileFormat format) =>
+        TextFile.TryDecode(FileLimits.ReadFile(path, format)) ?? throw Invalid(
+            $"{path} is not valid UTF-8, or has a zero byte. "
+            + "Save it as UTF-8, or as Unicode with a byte order mark.");
+
     /// <summary>Reads a file in the format Exact key by key, so that it need not fit in memory.</summary>
     /// <exception cref="KvValueException">The file is damaged.</exception>
     public IEnumerable<KeyWrite> ReadExact(Action<string> warn)
@@ -100,10 +106,7 @@ internal sealed class KeyFile(string path, KvFileFormat format, string separator
             }
             else
             {
-                var text = TextFile.TryDecode(FileLimits.ReadFile(path, format)) ?? throw Invalid(
-                    $"{path} is not valid UTF-8, or has a zero byte. "
-                    + "Save it as UTF-8, or as Unicode with a byte order mark.");
-                FormatLibrary.Read(format, text, entries.Add, what => warn($"{path}, {what}."));
+                FormatLibrary.Read(format, ReadText(path, format), entries.Add, what => warn($"{path}, {what}."));
             }
 
             return entries.Finish();

@@ -30,6 +30,7 @@ internal sealed class HostPlan(
             Token = token,
             Discovery = discovery,
             BackupTo = backupTo,
+            HasAuditLog = true,
             Retention = NodeSettings.NewRetention,
         };
         var stem = Path.Combine(folder, string.Concat(host.Select(static c => char.IsLetterOrDigit(c) || c is '.' or '-' ? c : '_')));

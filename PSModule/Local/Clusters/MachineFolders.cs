@@ -5,6 +5,7 @@ using System.Collections.Generic;
 using System.IO;
 using System.Linq;
 using Kv.PowerShell.Model;
+using Kv.PowerShell.Remote;
 
 namespace Kv.PowerShell.Local;
 
@@ -21,7 +22,8 @@ internal sealed class MachineFolders(string folder, string clusterName, int clie
         var settings = SettingsText.OfCluster(clusterName).Joining(host, hosts.Select(static h => h.ToString()))
             .With("advertise-client-urls", clientPort == host.ClientUrl.Port ? null : clientUrl)
             .With("data-dir", dataDirectory)
-            .With("backup-to", backupTo);
+            .With("backup-to", backupTo)
+            .WithAuditLog();
         var own = PrivateFolder.Create(Path.Combine(folder, host.Name.Replace(':', '_')));
         var plan = new KvNodePlan(host.Name, host.PeerUrl.DnsSafeHost)
         {

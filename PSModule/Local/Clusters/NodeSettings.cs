@@ -4,6 +4,7 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 using Kv.Node.Options;
+using Kv.PowerShell.Remote;
 
 namespace Kv.PowerShell.Local;
 
@@ -33,6 +34,8 @@ internal sealed record NodeSettings(string Name, string DataDirectory, string Cl
 
     /// <summary>The ids that the cluster had before restores, oldest first; null for none.</summary>
     public string[]? ReplacesClusters { get; init; }
+
+    public bool HasAuditLog { get; init; }
 
     /// <summary>The history to keep; null for all.</summary>
     public string? Retention { get; init; }
@@ -64,6 +67,7 @@ internal sealed record NodeSettings(string Name, string DataDirectory, string Cl
         ("replaces-clusters", ReplacesClusters),
         ("backup-to", BackupTo),
         (BackupList.Setting, EarlierBackups is null ? null : BackupList.Format(EarlierBackups)),
+        .. SafeDefaults.AuditSettings().Select(one => (one.Name, HasAuditLog ? (object?)one.Value : null)),
         ("cert-file", Certificates?.NodeFile),
         ("key-file", Certificates?.NodeKeyFile),
         ("peer-cert-file", Certificates?.PeerFile),

@@ -11,10 +11,14 @@ internal static class SafeDefaults
 
     /// <summary>The audit logs take at most 256 MiB, a quarter of the space that a machine must
     /// have.</summary>
+    public static (string Name, string Value)[] AuditSettings(string path = "auto") =>
+        [(AuditKey, path), ("audit-log-max-size", "32"), ("audit-log-max-backups", "7")];
+
+    public static SettingsText WithAuditLog(this SettingsText settings, string path = "auto") =>
+        AuditSettings(path).Aggregate(settings, static (all, one) => all.With(one.Name, one.Value));
+
     public static SettingsText For(string cluster, MachineFacts machine) => SettingsText.OfCluster(cluster)
-        .With(AuditKey, AuditPath(machine))
-        .With("audit-log-max-size", "32")
-        .With("audit-log-max-backups", "7")
+        .WithAuditLog(AuditPath(machine))
         .With("cors", "none");
 
     /// <summary>The service can write this folder. It is outside of the data directory, which a restore sets

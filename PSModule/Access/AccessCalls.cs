@@ -1,0 +1,116 @@
+// Reads and changes users and roles through etcd's API, so that it works with Kv and with etcd.
+
+using Kv.PowerShell.Client;
+using Kv.PowerShell.Client.Json;
+using Kv.PowerShell.Errors;
+
+namespace Kv.PowerShell.Access;
+
+/// <summary>The users and roles at one revision.</summary>
+internal sealed record ClusterPolicy(AccessPolicy Policy, AuthStatusResponse Status);
+
+internal static class AccessCalls
+{
+    private const int ConcurrentReads = 8;
+
+    private const int AttemptsMax = 3;
+
+    /// <exception cref="KvValueException">Users or roles keep changing.</exception>
+    public static async Task<ClusterPolicy> ReadPolicyAsync(this KvClient client, KvCall call)
+    {
+        for (var attempt = 1; attempt <= AttemptsMax; attempt++)
+        {
+            var before = await client.AuthStatusAsync(call).ConfigureAwait(false);
+            var policy = await TryReadAsync(client, call).ConfigureAwait(false);
+            var after = await client.AuthStatusAsync(call).ConfigureAwait(false);
+            if (policy is not null && after.AuthRevision == before.AuthRevision)
+            {
+                return new(policy, after);
+            }
+        }
+
+        throw Changed("while they were read");
+    }
+
+    public static KvValueException Changed(string when) => new(
+        KvErrorId.Conflict,
+        System.Management.Automation.ErrorCategory.InvalidOperation,
+        $"Someone else has changed users or roles {when}. Run the command again.");
+
+    public static Task<Response> RunAsync(this KvClient client, AccessStep step, KvCall call)
+    {
+        var (path, request) = RequestOf(step);
+        return client.SendAsync<Response>("/v3/auth/" + path, request, isRepeatable: false, call);
+    }
+
+    private static (string Path, object Request) RequestOf(AccessStep step) => step switch
+    {
+        { Range: { } range, Result: Rights.None } =>
+            ("role/revoke", new RoleRequest(step.Role!, range.Key, range.End)),
+        { Range: { } range } => ("role/grant", new RoleNameRequest(step.Role!, PermissionOf(range, step.Result))),
+        { User: null, Adds: true } => ("role/add", new RoleNameRequest(step.Role!)),
+        { User: null } => ("role/delete", new RoleRequest(step.Role!)),
+        { Role: null, Adds: true } => ("user/add", NewUser(step.User)),
+        { Role: null } => ("user/delete", new UserRequest { Name = step.User }),
+        { Adds: true } => ("user/grant", new UserGrantRequest(step.User, step.Role)),
+        _ => ("user/revoke", new UserRequest { Name = step.User, Role = step.Role }),
+    };
+
+    /// <summary>A user with the option no_password can never get a password, and etcd would accept an empty
+    /// one at a login. So etcd gets a password that nobody knows, and Kv ignores it.</summary>
+    private static UserRequest NewUser(string name) =>
+        new() { Name = name, Password = $"{Guid.NewGuid():N}{Guid.NewGuid():N}", IgnorePassword = true };
+
+    private static Permission PermissionOf(AccessRange range, Rights rights) =>
+        new() { Type = rights.ToString().ToUpperInvariant(), Key = range.Key, RangeEnd = range.End };
+
+    /// <returns>Null if a user or role was removed during the read.</returns>
+    private static async Task<AccessPolicy?> TryReadAsync(KvClient client, KvCall call)
+    {
+        var policy = new AccessPolicy();
+        var users = await client.AuthReadAsync("user/list", EmptyRequest.Instance, call).ConfigureAwait(false);
+        var roles = await client.AuthReadAsync("role/list", EmptyRequest.Instance, call).ConfigureAwait(false);
+        try
+        {
+            await ReadEachAsync(
+                users.Users,
+                name => client.AuthReadAsync("user/get", new UserRequest { Name = name }, call),
+                (name, user) => policy.SetUser(name, user.Roles)).ConfigureAwait(false);
+            await ReadEachAsync(
+                Array.FindAll(roles.Roles, static name => name != AccessPolicy.Root),
+                name => client.AuthReadAsync("role/get", new RoleRequest(name), call),
+                (name, role) => policy.Roles[name] = PermissionsOf(role)).ConfigureAwait(false);
+            return policy;
+        }
+        catch (KvNotFoundException)
+        {
+            return null;
+        }
+    }
+
+    private static RolePermissions PermissionsOf(AuthListResponse role)
+    {
+        var permissions = new RolePermissions();
+        foreach (var permission in role.Permissions)
+        {
+            var rights = (Rights)Enum.Parse(typeof(Rights), permission.Type ?? "READ", ignoreCase: true);
+            permissions.Grant(new(permission.Key, permission.RangeEnd ?? []), rights);
+        }
+
+        return permissions;
+    }
+
+    private static async Task ReadEachAsync(
+        string[] names, Func<string, Task<AuthListResponse>> read, Action<string, AuthListResponse> take)
+    {
+        for (var start = 0; start < names.Length; start += ConcurrentReads)
+        {
+            var reads = new ArraySegment<string>(names, start, Math.Min(ConcurrentReads, names.Length - start));
+            var responses = await Task.WhenAll(reads.Select(read)).ConfigureAwait(false);
+            for (var i = 0; i < responses.Length; i++)
+            {
+                take(names[start + i], responses[i]);
+            }
+        }
+    }
+}

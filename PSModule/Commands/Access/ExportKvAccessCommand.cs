@@ -1,0 +1,39 @@
+using System.Management.Automation;
+using Kv.PowerShell.Access;
+
+namespace Kv.PowerShell.Commands;
+
+/// <summary>Writes the roles and users to a YAML file, without passwords.</summary>
+[Cmdlet(VerbsData.Export, "KvAccess", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.Low)]
+[OutputType(typeof(FileInfo))]
+public sealed class ExportKvAccessCommand : KvClusterCommandBase
+{
+    /// <summary>The file to write.</summary>
+    [Parameter(Mandatory = true, Position = 0)]
+    [Alias("FilePath")]
+    [ValidateNotNullOrEmpty]
+    public string Path { get; set; } = string.Empty;
+
+    /// <summary>Overwrites an existing file.</summary>
+    [Parameter]
+    public SwitchParameter Force { get; set; }
+
+    private protected override bool IsWrite => true;
+
+    private protected override void Act()
+    {
+        var path = FullPath(Path);
+        if (!ShouldProcess(path, $"Export the roles and users of {Used}"))
+        {
+            return;
+        }
+
+        var policy = Send(static (client, call) => client.ReadPolicyAsync(call)).Policy;
+        WriteFile(path, Force, part =>
+        {
+            using var text = new StreamWriter(part);
+            AccessFileWriter.Write(text, policy);
+        });
+        WriteObject(FileItem(path));
+    }
+}

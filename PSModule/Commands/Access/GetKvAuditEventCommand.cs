@@ -1,0 +1,75 @@
+using System.Management.Automation;
+using Kv.PowerShell.Client;
+using Kv.PowerShell.Errors;
+using Kv.PowerShell.Model;
+
+namespace Kv.PowerShell.Commands;
+
+/// <summary>Searches the audit logs of all members, newest first.</summary>
+[Cmdlet(VerbsCommon.Get, "KvAuditEvent")]
+[OutputType(typeof(KvAuditEvent))]
+public sealed class GetKvAuditEventCommand : KvConnectedCommandBase
+{
+    /// <summary>The key, or a folder if it ends in '/'. A * at the end selects all keys with this beginning.
+    /// Without a key, the cmdlet also lists the calls that are not about keys.</summary>
+    [Parameter(Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
+    [ValidateNotNullOrEmpty]
+    [ArgumentCompleter(typeof(KvKeyCompleter))]
+    [NameTransformation]
+    public string? Key { get; set; }
+
+    /// <summary>The exact name of a user or a domain account, or the subject of an identity token.</summary>
+    [Parameter]
+    [Alias("User")]
+    [ValidateNotNullOrEmpty]
+    [ArgumentCompleter(typeof(KvUserCompleter))]
+    public string? UserName { get; set; }
+
+    /// <summary>Leaves out earlier calls.</summary>
+    [Parameter]
+    [ValidateNotNull]
+    [TimeTransformation]
+    public DateTime? Since { get; set; }
+
+    /// <summary>Leaves out later calls.</summary>
+    [Parameter]
+    [ValidateNotNull]
+    [TimeTransformation]
+    public DateTime? Until { get; set; }
+
+    private protected override bool IsLookup => true;
+
+    /// <inheritdoc/>
+    protected override void ProcessRecord() => Try(Key, () =>
+    {
+        var search = new AuditSearch(Used.Client.Core, NewRequest());
+        while (Send((_, call) => search.NextAsync(call)) is { } batch)
+        {
+            batch.Failures.ForEach(failure => Report(ClientError.NotAsked(failure), failure.Member));
+            batch.Gaps.ForEach(WriteWarning);
+            foreach (var record in batch.Records)
+            {
+                Array.ForEach(record.Entry.Operations, one => WriteObject(new KvAuditEvent(record, one)));
+            }
+        }
+    });
+
+    private SearchAuditRequest NewRequest()
+    {
+        var (since, until) = (Since?.ToUniversalTime(), Until?.ToUniversalTime());
+        if (since > until)
+        {
+            throw KvValueException.InvalidArgument("-Since is later than -Until.");
+        }
+
+        var range = Key is null ? null : KeyRange.KeyOrFolder(Key, isTyped: !IsPiped(nameof(Key)));
+        return new()
+        {
+            Key = range?.Start,
+            RangeEnd = range?.End,
+            User = UserName,
+            Since = AuditTime.Of(since),
+            Until = AuditTime.Of(until),
+        };
+    }
+}

@@ -1,0 +1,155 @@
+using System.Management.Automation;
+using Kv.PowerShell.Access;
+using Kv.PowerShell.Client;
+using Kv.PowerShell.Errors;
+using Kv.PowerShell.Model;
+
+namespace Kv.PowerShell.Commands;
+
+/// <summary>Updates the roles and users to match a YAML file.</summary>
+[Cmdlet(VerbsData.Sync, "KvAccess", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.Medium)]
+[OutputType(typeof(KvAccessDifference))]
+public sealed class SyncKvAccessCommand : KvClusterCommandBase
+{
+    private const int ShownMax = 20;
+
+    /// <summary>The file, in the form that Export-KvAccess writes.</summary>
+    [Parameter(Mandatory = true, Position = 0)]
+    [Alias("FilePath")]
+    [ValidateNotNullOrEmpty]
+    public string Path { get; set; } = string.Empty;
+
+    /// <summary>Removes the users, roles and grants that are not in the file.</summary>
+    [Parameter]
+    [UnsetTransformation(false)]
+    public SwitchParameter Delete { get; set; }
+
+    private protected override bool IsWrite => true;
+
+    private protected override void Act()
+    {
+        var path = FullPath(Path);
+        TryFiles(path, KvErrorId.FileFailed, () => Sync(path));
+    }
+
+    private static string Summarize(AccessPlan plan)
+    {
+        var added = plan.Steps.Count(static step => step.Adds);
+        return $"{added} added, {plan.Steps.Count - added} removed";
+    }
+
+    private static string Show(AccessPlan plan)
+    {
+        var lines = plan.Steps.Take(ShownMax).Select(static step => $"{new KvAccessDifference(step)}\n");
+        var rest = plan.Steps.Count - ShownMax;
+        return string.Concat(lines) + (rest > 0 ? $"and {rest} more, which -WhatIf shows\n" : string.Empty);
+    }
+
+    private void Sync(string path)
+    {
+        var cluster = Send(static (client, call) => client.ReadPolicyAsync(call));
+        var wanted = new AccessFileReader(cluster.Policy, Delete).Read(path);
+        var plan = new AccessPlan(cluster.Policy, wanted, Delete);
+        if (plan.FindLockout(FindCallers(cluster)) is { } lockout)
+        {
+            throw KeyFile.Invalid(Printable.Line($"{path} was not applied, because {lockout}."));
+        }
+
+        var (target, summary) = (Printable.Line(path), Summarize(plan));
+        var kept = plan.Kept > 0 ? $" -Delete would remove {plan.Kept} users, roles or grants." : string.Empty;
+        if (plan.Steps.Count == 0)
+        {
+            Say($"There is nothing to do: the cluster has all roles and users of {target}.{kept}");
+        }
+        else if (ShouldProcess(
+            $"Update the roles and users of {Used} to match {target}: {summary}.{kept}",
+            $"{Show(plan)}Change the roles and users of {Used}: {summary}?",
+            MyInvocation.MyCommand.Name,
+            out var reason))
+        {
+            Apply(plan, cluster, wanted);
+            Say($"{target}: {summary}.{kept}");
+            // A command that ends the pipeline early must not interrupt the changes.
+            Emit(plan);
+        }
+        else if (reason == ShouldProcessReason.WhatIf)
+        {
+            Emit(plan);
+        }
+    }
+
+    private void Emit(AccessPlan plan) => plan.Steps.ForEach(step => WriteObject(new KvAccessDifference(step)));
+
+    /// <summary>etcd does not say who the caller is. If the login does not show it either, the caller may be
+    /// any user with the role root.</summary>
+    private IEnumerable<string> FindCallers(ClusterPolicy cluster)
+    {
+        if (!cluster.Status.Enabled)
+        {
+            return [];
+        }
+
+        try
+        {
+            return [Send(static (client, call) => new SecurityClient(client.Core, call).ListAccessAsync(null)).Caller];
+        }
+        catch (KvException failure) when (failure.Code == KvStatusCode.Unimplemented)
+        {
+            return Used.Client.Options.CallerName is { } name
+                ? [name]
+                : cluster.Policy.Users.Keys.Where(user => cluster.Policy.Holds(user, AccessPolicy.Root));
+        }
+    }
+
+    private void Apply(AccessPlan plan, ClusterPolicy before, AccessPolicy wanted)
+    {
+        if (ReadRevision() != before.Status.AuthRevision)
+        {
+            throw AccessCalls.Changed("since the comparison, so nothing was changed");
+        }
+
+        RunSteps(plan.Steps);
+        if (plan.Steps.Contains(new(Adds: true, AccessPolicy.Root, Role: null)))
+        {
+            WriteWarning("The new user root has no password. Set one with Set-KvUser before Enable-KvAuthentication.");
+        }
+
+        // Each step raises the revision by one.
+        if (ReadRevision() != before.Status.AuthRevision + plan.Steps.Count)
+        {
+            var after = Send(static (client, call) => client.ReadPolicyAsync(call));
+            if (new AccessPlan(after.Policy, wanted, Delete).Steps.Count > 0)
+            {
+                throw AccessCalls.Changed("during the sync, so the cluster does not match the file");
+            }
+        }
+    }
+
+    private long ReadRevision() => Send(static (client, call) => client.AuthStatusAsync(call)).AuthRevision;
+
+    private void RunSteps(List<AccessStep> steps)
+    {
+        var done = 0;
+        try
+        {
+            for (; done < steps.Count; done++)
+            {
+                Send((client, call) => client.RunAsync(steps[done], call));
+            }
+        }
+        catch (KvException failure)
+        {
+            (failure.Advice, failure.RecommendedAction) = (Progress(), null);
+            throw;
+        }
+        catch (PipelineStoppedException)
+        {
+            // A stopped pipeline has no streams.
+            Host.UI.WriteWarningLine(Progress());
+            throw;
+        }
+
+        string Progress() => $"The sync has made {done} of {steps.Count} changes, and stopped at: "
+            + $"{new KvAccessDifference(steps[done])}. Run it again to make the rest.";
+    }
+}

@@ -1,0 +1,53 @@
+using Kv.PowerShell.Errors;
+
+namespace Kv.PowerShell.Model;
+
+/// <summary>A permission that a user has through a role.</summary>
+public sealed class KvAccessEntry
+{
+    private readonly AccessEntry _entry;
+
+    internal KvAccessEntry(AccessEntry entry, string? requested) => (_entry, Requested) = (entry, requested);
+
+    /// <summary>The user's name; "(anyone)" while authentication is disabled.</summary>
+    public string UserName => _entry.User;
+
+    /// <summary>The role that grants the permission.</summary>
+    public string Role => _entry.Role;
+
+    /// <summary>The granted access.</summary>
+    public KvAccess Access => _entry switch
+    {
+        { Reads: true, Writes: true } => KvAccess.ReadWrite,
+        { Writes: true } => KvAccess.Write,
+        _ => KvAccess.Read,
+    };
+
+    /// <summary>True for Read and ReadWrite.</summary>
+    public bool CanRead => _entry.Reads;
+
+    /// <summary>True for Write and ReadWrite.</summary>
+    public bool CanWrite => _entry.Writes;
+
+    /// <summary>The keys of the permission, such as shop/ for a folder, or * for all keys.</summary>
+    public string Keys => KeyBytes.Show(_entry.Key, _entry.RangeEnd);
+
+    /// <summary>The key or folder that was passed to Get-KvAccess; null for your own permissions.</summary>
+    public string? Requested { get; }
+
+    /// <summary>True if all roles of the user together give this access to only a part of the requested
+    /// folder.</summary>
+    public bool IsPartial => _entry.IsPartial;
+
+    /// <summary>The user's name on one line without control characters, for tables.</summary>
+    public string UserText => Printable.Line(UserName);
+
+    /// <summary>The role on one line without control characters, for tables.</summary>
+    public string RoleText => Printable.Line(Role);
+
+    /// <summary>The keys on one line without control characters, for tables.</summary>
+    public string KeysText => Printable.Line(Keys);
+
+    /// <summary>For example "anna: Read shop/".</summary>
+    public override string ToString() => $"{UserText}: {Access} {KeysText}";
+}
