@@ -1,7 +1,6 @@
 # The module's manifest. It has exact export lists and no expressions, so that PowerShell can load the module on
-# demand and tools can parse the file.
+# demand and tools can parse the file. It has no RootModule, because Kv.Startup.psm1 chooses among the copies of Kv.dll.
 @{
-    RootModule             = 'Kv.dll'
     ModuleVersion          = '{Version}'
     GUID                   = '5d0e6a7c-3b52-4c0e-9a55-1f6f0a2c7b41'
     Author                 = 'Kv'
@@ -11,9 +10,10 @@
     CompatiblePSEditions   = @('Desktop', 'Core')
     PowerShellVersion      = '5.1'
     DotNetFrameworkVersion = '4.7.2'
+    RequiredAssemblies     = @('Kv.Startup.dll')
     FormatsToProcess       = @('Kv.Format.ps1xml')
     TypesToProcess         = @('Kv.Types.ps1xml')
-    NestedModules          = @('./Kv.Extension', './kvctl.psm1')
+    NestedModules          = @('./Kv.Startup.psm1', './Kv.Extension')
     FunctionsToExport      = @()
     VariablesToExport      = @()
     AliasesToExport        = @('kvctl', 'etcdctl')
@@ -132,6 +132,7 @@
         'Cronos.dll'
         'Kv.dll'
         'Kv.Formats.dll'
+        'Kv.Startup.dll'
         'Newtonsoft.Json.dll'
         'Sylvan.Data.Csv.dll'
         'TimeZoneConverter.dll'
@@ -142,7 +143,8 @@
         'Kv.Types.ps1xml'
         'Kv.Extension/Kv.Extension.psd1'
         'Kv.Extension/Kv.Extension.psm1'
-        'kvctl.psm1'
+        'Kv.Extension/Vault.psm1'
+        'Kv.Startup.psm1'
         'service/install-service.ps1'
         'service/install-service.sh'
         'service/kvnode.service'

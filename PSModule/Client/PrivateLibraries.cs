@@ -26,7 +26,6 @@ internal static class PrivateLibraries
                 .CreateDelegate(typeof(Func<string, Assembly>), context);
         }
 
-        var folder = Path.GetDirectoryName(typeof(PrivateLibraries).Assembly.Location)!;
-        return Array.ConvertAll(Names, name => load(Path.Combine(folder, name + ".dll"))).Last();
+        return Array.ConvertAll(Names, name => load(ModuleFolder.PathOf(name + ".dll"))).Last();
     }
 }

@@ -5,6 +5,7 @@ using System.Linq;
 using System.Runtime.CompilerServices;
 using System.Threading;
 using Kv.PowerShell.Client;
+using Kv.PowerShell.Client.Json;
 using Kv.PowerShell.Errors;
 
 namespace Kv.PowerShell.Model;
@@ -17,12 +18,13 @@ public sealed class KvConnection : IDisposable
     private volatile bool _isClosed;
     private volatile MemberUrls? _members;
 
-    internal KvConnection(KvClient client, string? serverVersion)
+    internal KvConnection(KvClient client, StatusResponse? status)
     {
         Client = client;
         Id = Interlocked.Increment(ref _lastId);
         FirstHexClusterId = HexClusterId;
-        ServerVersion = serverVersion;
+        ServerVersion = status?.Version;
+        Release = status?.KvVersion ?? ServerVersion;
         ConnectedAt = DateTime.Now;
         ByClient.Add(client, new(this));
     }
@@ -49,8 +51,11 @@ public sealed class KvConnection : IDisposable
     /// <summary>The id of the cluster in hexadecimal, as etcdctl shows it.</summary>
     public string HexClusterId => ClusterId.ToString("x", CultureInfo.InvariantCulture);
 
-    /// <summary>The version of the first server that responded.</summary>
+    /// <summary>The release of etcd that the first responding server runs, or is compatible with.</summary>
     public string? ServerVersion { get; }
+
+    /// <summary>The version of Kv on that server. For etcd, the same as ServerVersion.</summary>
+    public string? Release { get; }
 
     /// <summary>The user that the connection logs in as, or null.</summary>
     public string? UserName => Client.Options.UserName;

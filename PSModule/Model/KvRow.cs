@@ -79,7 +79,7 @@ public abstract class KvRow : KvClusterItem
 
     internal byte[] RawKey => _row.Key;
 
-    /// <summary>A path that means this key from any location.</summary>
+    /// <summary>A path that means this key from any location. PowerShell reads it as PSPath.</summary>
     internal string KeyPath => (ItemPath.OfKey(Origin, _row.Key) with { MayBeOwn = MayBeOwn }).Qualified;
 
     internal bool IsClaim => LockQueue.IsClaim(_row);

@@ -28,9 +28,6 @@ public sealed partial class KvStoreProvider : NavigationCmdletProvider, IContent
 
     private NameFilter Filters => new(Filter, Include, Exclude);
 
-    /// <summary>Returns the PSPath of an object from Get-KvKey or Watch-KvKey.</summary>
-    public static string GetKeyPath(PSObject row) => ((KvRow)row.BaseObject).KeyPath;
-
     /// <inheritdoc/>
     public void Dispose() => _stop.Cancel();
 

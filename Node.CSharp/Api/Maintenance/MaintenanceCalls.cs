@@ -64,6 +64,7 @@ internal sealed class MaintenanceCalls(
             var now = clock.GetUtcNow().ToUnixTimeMilliseconds();
             response.OldestRevision = Math.Max(1, state.CompactRevision);
             response.HistorySince = now - times.AgeOf(response.OldestRevision, now).Age;
+            response.KvVersion = ProductVersion.Product;
         }
 
         response.Warnings.Add(node.Warnings.Current);

@@ -40,6 +40,9 @@ internal sealed class StatusResponse : MemberStatus
 {
     public string? Version { get; set; }
 
+    /// <summary>Null from etcd and earlier releases.</summary>
+    public string? KvVersion { get; set; }
+
     public long DbSize { get; set; }
 
     public ulong RaftIndex { get; set; }

@@ -259,7 +259,7 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
                 Wait(FirstContact.ChooseAsync(client.Core, [.. contacts], Stop));
             }
 
-            var connection = new KvConnection(client, status.Version);
+            var connection = new KvConnection(client, status);
             client = null;
             connection.ClusterName = _target.Name ?? _pipedName ?? KnownClusters.NameOf(Session, connection);
             MakeDrive(connection);

@@ -24,7 +24,7 @@ public sealed class GetKvClusterStatusCommand : KvClusterCommandBase
 
         foreach (var text in status.Problem.Concat(status.Warning))
         {
-            WriteWarning(KvDisplay.Line(text));
+            WriteWarning(Printable.Line(text));
         }
 
         if (status.Alarm.Any(static alarm => alarm.Type == "NOSPACE"))

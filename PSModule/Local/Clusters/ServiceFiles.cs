@@ -16,7 +16,7 @@ internal static class ServiceFiles
 
     private static readonly string[] InstallerFiles = [Unit, LinuxInstaller, WindowsInstaller];
 
-    public static string PathOf(string name) => Path.Combine(Path.GetDirectoryName(typeof(ServiceFiles).Assembly.Location)!, "service", name);
+    public static string PathOf(string name) => Client.ModuleFolder.PathOf("service", name);
 
     /// <summary>Returns the script that runs a step on another machine. The signatures of the files are
     /// removed, because PowerShell refuses code that follows a signature.</summary>

@@ -6,6 +6,7 @@ using System.Collections.Generic;
 using System.IO;
 using System.Linq;
 using System.Management.Automation;
+using Kv.PowerShell.Client;
 using Kv.PowerShell.Errors;
 
 namespace Kv.PowerShell.Local;
@@ -61,18 +62,12 @@ internal static class NodeProgram
 
     private static bool IsAssembly(string program) => program.EndsWith(".dll", StringComparison.OrdinalIgnoreCase);
 
-    private static IEnumerable<string?> Candidates()
-    {
-        var module = Path.GetDirectoryName(typeof(NodeProgram).Assembly.Location);
-        return string.IsNullOrEmpty(module)
-            ? [ProgramPath.Find("kvnode")]
-            :
-            [
-                Path.GetFullPath(Path.Combine(module, "..", "kvnode", ProgramPath.FileName("kvnode"))),
-                ProgramPath.Find("kvnode"),
-                Path.Combine(module, "kvnode", "kvnode.dll"),
-            ];
-    }
+    private static IEnumerable<string?> Candidates() =>
+    [
+        Path.GetFullPath(ModuleFolder.PathOf("..", "kvnode", ProgramPath.FileName("kvnode"))),
+        ProgramPath.Find("kvnode"),
+        ModuleFolder.PathOf("kvnode", "kvnode.dll"),
+    ];
 
     private static string FindDotNet(string program) => ProgramPath.Find(DotNet) ?? throw NotFound(
         $"'{program}' needs .NET, and {DotNet} is not in the PATH.",

@@ -21,7 +21,7 @@ Describe 'A local cluster' -Tag Extended {
         $path = $env:PATH
         try {
             $env:PATH = $TestDrive
-            $assembly = (Get-Module Kv).Path
+            $assembly = [Kv.PowerShell.Model.KvNode].Assembly.Location
             { New-KvCertificate $TestDrive/ca.pem -Authority -NodePath $assembly } |
                 Should -Throw -ErrorId 'KvNodeProgramNotFound*' -ExpectedMessage '*needs .NET*'
         }

@@ -24,6 +24,6 @@ Describe 'The module' {
     }
 
     It 'has a valid manifest' {
-        (Test-ModuleManifest (Get-Module Kv).Path.Replace('Kv.dll', 'Kv.psd1')).Version | Should -Not -BeNullOrEmpty
+        (Test-ModuleManifest (Get-Module Kv).Path).Version | Should -Not -BeNullOrEmpty
     }
 }

@@ -1,4 +1,4 @@
-# Tests script blocks with locks and leases in Constrained Language Mode.
+# Tests the import, tables, and script blocks with locks and leases in Constrained Language Mode.
 
 BeforeAll {
     . "$PSScriptRoot/common.ps1"
@@ -11,6 +11,13 @@ BeforeAll {
 }
 
 Describe 'In Constrained Language Mode' {
+    It 'the module imports without errors, and its tables show names and states' {
+        $script = "`$ErrorActionPreference = 'Stop'; Import-Module '$((Get-Module Kv).Path)'; `$null = Connect-KvCluster spec -WaitSec 120; " +
+            'Get-KvMember spec-n1 | Out-String -Width 200; (Get-Command kvctl).Name'
+        $lines = Invoke-Shell "`$ExecutionContext.SessionState.LanguageMode = 'ConstrainedLanguage'; Invoke-Expression '$($script.Replace("'", "''"))'"
+        "$lines" -replace '\x1b\[[0-9;]*m' | Should -Match 'spec-n1 +(Leader|Follower) .* Online .*kvctl'
+    }
+
     It '<_> runs its block, which stays constrained' -ForEach @(
         'Use-KvLock constrained'
         'Use-KvLock constrained -StopOnLoss'

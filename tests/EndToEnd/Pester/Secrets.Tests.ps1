@@ -142,7 +142,7 @@ namespace Microsoft.PowerShell.SecretManagement
             Set-Secret -Name RACE -Secret first -VaultName $VaultName -AdditionalParameters $AdditionalParameters
             Invoke-KvTransaction @args
         }
-        $extension = (Get-Module Kv).NestedModules | Where-Object Name -EQ Kv.Extension
+        $extension = & ((Get-Module Kv).NestedModules | Where-Object Name -EQ Kv.Extension) Import-Vault
         & $extension { Set-Item function:script:Invoke-KvTransaction $args[0] } $extension.NewBoundScriptBlock($rival)
         Invoke-Vault Set-Secret @{ Name = 'race'; Secret = 'second' }
         (Get-KvKey team/*/race, team/*/RACE -Connection $asRoot).Key | Should -BeExactly team/info/RACE, team/value/RACE

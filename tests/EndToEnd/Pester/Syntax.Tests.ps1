@@ -79,7 +79,7 @@ Describe 'The search for features that Windows PowerShell lacks' -Tag Core {
 
 Describe 'Windows PowerShell can run' -Tag Core {
     It '<Name>' -ForEach @(
-        @{ Name = 'the scripts of the module'; Folder = 'PSModule', 'PSModule/Kv.Extension', 'PSModule/Remote/Steps' }
+        @{ Name = 'the scripts of the module'; Folder = 'PSModule', 'PSModule/Startup', 'PSModule/Kv.Extension', 'PSModule/Remote/Steps' }
         @{ Name = 'the scripts of the repository'; Folder = 'scripts', 'scripts/dev', 'tests/Support/Harness' }
     ) {
         $files = Get-Script $Folder
@@ -93,14 +93,8 @@ Describe 'Windows PowerShell can run' -Tag Core {
         $files | ForEach-Object { @(Get-Problem (Get-Content $_ -Raw)) -replace '^', "$($_.Name), " } | Out-String -Width 999 | Should -BeNullOrEmpty
     }
 
-    It 'the script blocks of the views and types' {
-        $blocks = (Select-Xml '//ScriptBlock | //GetScriptBlock | //Script' -Path "$root/PSModule/*.ps1xml").Node.InnerText
-        $blocks.Count | Should -BeGreaterThan 50
-        Get-Problem ($blocks -join "`n") | Should -BeNullOrEmpty
-    }
-
     It 'all files, although it reads those without a byte order mark as ANSI' {
-        Get-Script scripts, scripts/dev, PSModule, PSModule/Kv.Extension, PSModule/Remote/Steps, tests/Support/Harness, tests/EndToEnd/Pester |
+        Get-Script scripts, scripts/dev, PSModule, PSModule/Startup, PSModule/Kv.Extension, PSModule/Remote/Steps, tests/Support/Harness, tests/EndToEnd/Pester |
             Where-Object { [Text.Encoding]::UTF8.GetString([IO.File]::ReadAllBytes($_)) -cmatch '(?s)\A(?!\uFEFF).*?[^\x00-\x7f]' } |
             ForEach-Object Name | Should -BeNullOrEmpty
     }

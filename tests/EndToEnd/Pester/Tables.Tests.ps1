@@ -70,6 +70,15 @@ Describe 'The table <Type>' -ForEach @(
     }
 }
 
+Describe 'The table of a connection' {
+    It 'shows the version of Kv' {
+        $connection = Get-KvConnection -Default
+        $connection.Release | Should -Be "$((Get-Module Kv).Version)"
+        $connection.ServerVersion, $connection.Version | Should -BeLike 3.*
+        -split (Get-Table 200 { $connection })[2] | Should -Contain $connection.Release
+    }
+}
+
 Describe 'A selected column' {
     BeforeAll {
         $null = New-PSDrive columns KvStore columns/

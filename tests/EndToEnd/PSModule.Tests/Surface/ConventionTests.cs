@@ -84,12 +84,18 @@ public sealed class ConventionTests
                 .Where(v => v.Descendants("TypeName").Single().Value == type.FullName).ToList();
             Assert.Single(views, static v => v.Element("TableControl") is not null);
             Assert.Single(views, static v => v.Element("ListControl") is not null);
-            Assert.All(
-                views.SelectMany(static v => v.Descendants("PropertyName")),
-                property => Assert.True(type.GetProperty(property.Value) is not null, $"{type.Name}.{property.Value}"));
 
             var members = XDocument.Load(Path.Combine(AppContext.BaseDirectory, "Kv.Types.ps1xml")).Descendants("Type")
                 .Single(t => t.Element("Name")!.Value == type.FullName);
+            var computed = members.Descendants("CodeProperty")
+                .Where(static p => p.Attribute("IsHidden") is not null)
+                .Select(static p => p.Element("Name")!.Value).ToList();
+            // A column shows a property of the class or a computed one, which must not hide the former.
+            Assert.All(
+                views.SelectMany(static v => v.Descendants("PropertyName")),
+                property => Assert.True(
+                    type.GetProperty(property.Value) is not null != computed.Contains(property.Value),
+                    $"{type.Name}.{property.Value}"));
             Assert.All(
                 members.Descendants("ReferencedProperties").Elements("Name"),
                 property => Assert.True(type.GetProperty(property.Value) is not null, $"{type.Name}.{property.Value}"));

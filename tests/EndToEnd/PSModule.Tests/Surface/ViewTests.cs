@@ -78,18 +78,14 @@ public sealed class ViewTests
             var headings = view.Descendants("TableColumnHeader").Concat(view.Descendants("ListItem")).Select(static h => h.Element("Label")?.Value);
             foreach (var (heading, shown) in headings.Zip(view.Descendants("TableColumnItem").Concat(view.Descendants("ListItem"))))
             {
-                var property = shown.Element("PropertyName")?.Value;
-                var name = heading ?? property!;
+                var property = shown.Element("PropertyName")!.Value;
+                var name = heading ?? property;
                 var meant = types[type].GetValueOrDefault(name, name);
                 // The drive adds FullName to its items.
                 Assert.True(
                     name == "FullName" || Commands.Assembly.GetType(type)!.GetProperty(meant) is not null,
                     $"{type} has no {name}");
-                Assert.True(
-                    property is null
-                        ? Regex.IsMatch(shown.Element("ScriptBlock")!.Value, $@"\$_\.{meant}\b")
-                        : property == meant || property == meant + "Text",
-                    $"{type}: under {name} is {property}");
+                Assert.True(property == meant || property == meant + "Text", $"{type}: under {name} is {property}");
                 Assert.DoesNotContain("{0:x", shown.Element("FormatString")?.Value ?? "", StringComparison.Ordinal);
             }
         }

@@ -52,7 +52,7 @@ fi
 # The specs expect a built repository. The space in its path exposes missing quotes.
 copy="$WINEPREFIX/drive_c/kv sources"
 mkdir -p "$copy/artifacts"
-cp -r --parents README.md PSModule/{Kv.Extension,Remote/Steps,*.ps*} deploy docs scripts \
+cp -r --parents README.md PSModule/{Kv.Extension,Remote/Steps,Startup/*.psm1,*.ps*} deploy docs scripts \
   tests/{EndToEnd/{Pester,Windows},Support/Harness/{Ports.cs,Relay.cs,patience.ps1},testdata} "$copy"
 cp -rL artifacts/windows/{kvnode,Kv,Pester} "$copy/artifacts"
 echo 'exit 0' >"$copy/scripts/build.ps1"
