@@ -1,5 +1,3 @@
-using Kv.PowerShell.Errors;
-
 namespace Kv.PowerShell.Model;
 
 /// <summary>A permission that a user has through a role.</summary>
@@ -39,15 +37,6 @@ public sealed class KvAccessEntry
     /// folder.</summary>
     public bool IsPartial => _entry.IsPartial;
 
-    /// <summary>The user's name on one line without control characters, for tables.</summary>
-    public string UserText => Printable.Line(UserName);
-
-    /// <summary>The role on one line without control characters, for tables.</summary>
-    public string RoleText => Printable.Line(Role);
-
-    /// <summary>The keys on one line without control characters, for tables.</summary>
-    public string KeysText => Printable.Line(Keys);
-
     /// <summary>For example "anna: Read shop/".</summary>
-    public override string ToString() => $"{UserText}: {Access} {KeysText}";
+    public override string ToString() => $"{UserName}: {Access} {Keys}";
 }

@@ -48,15 +48,12 @@ public sealed class KvAuditEvent
     /// <summary>The whole line of the log, in JSON.</summary>
     public string Line => _record.Entry.Line;
 
-    /// <summary>The local time, for tables.</summary>
-    public string Timestamp => KvChangeSet.TimestampOf(Time);
-
     /// <summary>The user and the principal, for tables.</summary>
     public string Author => Printable.Line(_record.Author);
 
     /// <summary>The target on one line without control characters, for tables.</summary>
     public string TargetText => Printable.Line(_record.DescribeTarget(_operation));
 
-    /// <summary>The time, the author, the action, the target and the result.</summary>
-    public override string ToString() => $"{Timestamp} {Author} {Action} {TargetText}: {Result}";
+    /// <summary>The author, the action, the target and the result.</summary>
+    public override string ToString() => $"{Author} {Action} {TargetText}: {Result}";
 }

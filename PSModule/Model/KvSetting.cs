@@ -23,12 +23,6 @@ public sealed class KvSetting
     /// count.</summary>
     public bool IsInconsistent => _setting.IsInconsistent;
 
-    /// <summary>The members, for tables.</summary>
-    public string MemberText => string.Join(", ", Member);
-
-    /// <summary>Marks an inconsistent setting, for tables.</summary>
-    public string Note => IsInconsistent ? "differs" : string.Empty;
-
     /// <summary>For example "audit-log-reads: true".</summary>
     public override string ToString() => $"{Name}: {Value}";
 }

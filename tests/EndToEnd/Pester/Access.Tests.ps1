@@ -13,6 +13,39 @@ BeforeAll {
     }
 }
 
+Describe 'Roles and users' {
+    BeforeAll {
+        $null = New-KvRole one, two
+        $null = New-KvUser piped -NoPassword
+        Grant-KvPermission one app/* ReadWrite
+        Grant-KvPermission one config Read
+    }
+
+    It 'pipe into the cmdlets that grant and revoke roles' {
+        Get-KvRole one, two | Grant-KvRole -UserName piped
+        Get-KvRole one | Revoke-KvRole -UserName piped
+        Get-KvUser piped | Grant-KvRole one
+        (Get-KvUser piped).Role | Should -BeExactly one, two
+        { Get-KvRole one | Grant-KvRole piped } | Should-FailOnce KvParameterConflict
+        Get-KvUser piped | Revoke-KvRole
+        (Get-KvUser piped).Role | Should -BeNullOrEmpty
+    }
+
+    It 'pipe into the cmdlets that grant and revoke permissions' {
+        (Get-KvRole one).Permission | Grant-KvPermission two
+        Get-KvRole two | Grant-KvPermission -Key log/ -Prefix -Access Write
+        [string[]] (Get-KvRole two).Permission | Should -BeExactly "ReadWrite prefix 'app/'", "Read key 'config'", "Write prefix 'log/'"
+        (Get-KvRole two).Permission | Revoke-KvPermission
+        (Get-KvRole two).Permission | Should -BeNullOrEmpty
+        (Get-KvRole one).Permission | Should -HaveCount 2
+    }
+
+    It 'cannot have a new name that begins or ends with a space' {
+        { New-KvRole 'one ' } | Should-FailOnce KvArgumentInvalid
+        { New-KvUser ' piped' -NoPassword } | Should-FailOnce KvArgumentInvalid
+    }
+}
+
 Describe 'Authentication' {
     BeforeAll {
         New-KvUser root (ConvertTo-SecureString toor -AsPlainText -Force)

@@ -1,8 +1,10 @@
 // Tests cmdlets of each area with real etcd.
 
+using System.Net;
 using Harness;
 using Kv.PowerShell.Errors;
 using Kv.PowerShell.Model;
+using PSModule.Tests.Access;
 using PSModule.Tests.Hosting;
 
 namespace PSModule.Tests.Connections;
@@ -56,6 +58,28 @@ public abstract class RealEtcdTests : IAsyncLifetime, IDisposable
         _shell.Run("$null = Export-KvKey $a; $null = Import-KvKey $a -Prefix b/", path).WithoutErrors();
         Assert.Equal(2L, _shell.Run("Get-KvKey b/ -Prefix -CountOnly").Single<long>());
         Assert.Equal("two", _shell.Run("(Wait-KvKey b/a/1 -Value two).Value").WithoutErrors().Single<string>());
+    }
+
+    [Fact]
+    public async Task Users_and_roles_are_copied_and_reported_but_the_rest_of_a_review_needs_Kv()
+    {
+        using var node = await TestCluster.StartAsync(1, "--bcrypt-cost=4");
+        using AccessServer etcd = new(_client), kv = new(node.Endpoints);
+        await etcd.EnableAsync();
+        await kv.EnableAsync();
+        var random = new Random(TestSeed.Value);
+        await AccessPropertyTests.AssertReportsAsync(etcd, await etcd.FillAsync(random));
+        await AccessPropertyTests.AssertCopiesAsync(etcd, kv);
+        var users = await kv.FillAsync(random);
+        await AccessPropertyTests.AssertCopiesAsync(kv, etcd);
+
+        Assert.All(await Task.WhenAll(users.Select(user => etcd.LogInAsync(user, ""))), Assert.Null);
+        Assert.All(
+            ["Get-KvAccess", "Get-KvAuditEvent", "Get-KvSetting", "Set-KvUser root $a -OldPassword $a"],
+            command => Assert.Contains(
+                "needs Kv 0.8.0 or later",
+                $"{Assert.Single(etcd.Shell.Run(command, new NetworkCredential("", "p").SecurePassword).Errors)}",
+                StringComparison.Ordinal));
     }
 
     /// <summary>The vault needs cmdlets that only a whole PowerShell has.</summary>

@@ -99,12 +99,16 @@ public sealed class AuditLogTests : IDisposable
     {
         using var cluster = await TestCluster.StartAsync(1, "--audit-log", File, "--audit-log-reads");
         var url = cluster.Nodes[0].ClientUrl;
-        await EtcdCtl.RunAsync(url, "get", "a", "--prefix");
+        await EtcdCtl.RunAsync(url, "endpoint", "status");
+        await EtcdCtl.RunAsync(url, "get", "health");
+        await EtcdCtl.RunAsync(url, "get", "a", "--prefix", "--rev", "1");
         using var watching = EtcdCtl.Open(url, "watch", "w");
         try
         {
             var lines = await LinesAsync(line => Is(line, "rpc", "etcdserverpb.Watch/Watch"));
-            Assert.Equal(["""KV/Range {"key":"a","range_end":"b"} OK""", """Watch/Watch {"key":"w"} OK"""], lines.Select(Show));
+            Assert.Equal(
+                ["""KV/Range {"key":"a","range_end":"b","read_revision":1} OK""", """Watch/Watch {"key":"w"} OK"""],
+                lines.Select(Show));
 
             // A graceful shutdown writes the queued lines. The watcher may reconnect before the port is closed, which adds
             // another line.
@@ -276,7 +280,7 @@ public sealed class AuditLogTests : IDisposable
         return $"{line["user"]} {rpc} {{{string.Join(',', subject)}}} {line["result"]}".TrimStart();
     }
 
-    /// <summary>Reads all lines as soon as the last one has been written.</summary>
+    /// <summary>Reads the lines of all calls as soon as the last one has been written.</summary>
     private async Task<JsonObject[]> LinesAsync(Predicate<JsonObject> isLast, string name = "audit.log")
     {
         JsonObject[] lines = [];
@@ -284,7 +288,7 @@ public sealed class AuditLogTests : IDisposable
             async () =>
             {
                 var texts = await System.IO.File.ReadAllLinesAsync(Path.Combine(_directory, name));
-                lines = [.. texts.Select(line => JsonNode.Parse(line)!.AsObject())];
+                lines = [.. texts.Select(line => JsonNode.Parse(line)!.AsObject()).Where(line => line["log"] is null)];
                 return lines.Length > 0 && isLast(lines[^1]);
             },
             "the last call has its line");

@@ -1,0 +1,115 @@
+using System.Text;
+using Kv.PowerShell.Access;
+using Kv.PowerShell.Errors;
+using PSModule.Tests.Hosting;
+
+namespace PSModule.Tests.Access;
+
+public sealed class AccessFileTests
+{
+    private const string Plain = """
+        roles:
+          admin:
+            read:
+            - "*"
+          idle: {}
+          shop:
+            read:
+            - config/limit
+            - "log*"
+            readwrite:
+            - from: a
+              to: m
+            - key: odd/
+            - shop/
+        users:
+          anna: [admin, shop]
+          ben: []
+          root: [root]
+
+        """;
+
+    [Fact]
+    public void A_file_is_written_as_a_person_would_write_it()
+    {
+        using var text = new StringWriter();
+        AccessFileWriter.Write(text, Read(Plain));
+        Assert.Equal(Plain.ReplaceLineEndings(), text.ToString());
+    }
+
+    [Fact]
+    public void Short_forms_and_the_encoding_of_Windows_give_the_same_result()
+    {
+        const string Typed = """
+            users: { root: root, ben: , anna: [shop, admin] }  # before the roles
+            roles:
+              root:
+              idle:
+              admin: { read: '*' }
+              shop:
+                read: [log*, config/limit, shop/]
+                write: [{ prefix: shop/ }]
+                readwrite: [{ key: odd/ }, { to: m, from: a }]
+            """;
+        Assert.Empty(new AccessPlan(Read(Plain), Read(Typed.ReplaceLineEndings("\r\n"), Encoding.Unicode), true).Steps);
+    }
+
+    [Theory]
+    [InlineData("user:\n  anna: []", "line 1: the file has 'user:'")]
+    [InlineData("users:\n  anna: [shpo]", "line 2: the role 'shpo' is not listed")]
+    [InlineData("users:\n  anna: []\n  anna: []", "line 3: 'anna' is listed twice")]
+    [InlineData("users:\n  - anna", "line 1: each entry of 'users' is a name with a colon")]
+    [InlineData("users:\n  anna:\n    password: p", "line 2: the user 'anna' needs a list of roles")]
+    [InlineData("users:\n  'anna ': []", "line 2: the name 'anna ' begins or ends with a space")]
+    [InlineData("roles:\n  r: [shop/]", "line 2: the role 'r' can only have 'read:'")]
+    [InlineData("roles:\n  r:\n    read: [a/*/b]", "line 3: a permission cannot cover a pattern")]
+    [InlineData("roles:\n  r:\n    read: ['']", "line 3: expected a key")]
+    [InlineData("roles:\n  r:\n    read:\n    - *", "Put a * in quotes")]
+    [InlineData("roles:\n  r:\n    read: [{ from: b, to: a }]", "line 3: 'to' must come after 'from'")]
+    [InlineData("roles:\n  r:\n    read: [{ to: a }]", "line 3: a permission has 'key'")]
+    [InlineData("roles:\n  root:\n    read: a", "line 2: the role root always has all permissions")]
+    public void An_error_names_its_line(string text, string error) =>
+        Assert.Contains(error, Assert.Throws<KvValueException>(() => Read(text)).Message, StringComparison.Ordinal);
+
+    [Fact]
+    public void All_errors_are_reported_at_once() => Assert.Matches(
+        "(?s)line 2: .*line 5: ",
+        Assert.Throws<KvValueException>(() => Read("users:\n  anna: [x]\nroles:\n  r:\n    raed: a")).Message);
+
+    [Theory]
+    [InlineData("users: { boss: [root] }", false, "boss", null)]
+    [InlineData("users: { root: [root] }", false, "boss", null)]
+    [InlineData("users: { root: [root] }", true, "root", null)]
+    [InlineData("users: { root: [root] }", true, "boss", "'boss' would lose the role root")]
+    [InlineData("users: { root: [root], boss: [] }", true, "boss", "'boss' would lose the role root")]
+    [InlineData("users: { boss: [root] }", true, "boss", "no user root")]
+    [InlineData("users: { boss: [root], root: [] }", true, "boss", "no user root")]
+    [InlineData("", true, "root", "no user root")]
+    public void A_sync_must_leave_root_and_its_caller_in_charge(string file, bool deletes, string caller, string? refusal)
+    {
+        var lockout = new AccessPlan(Read("users: { root: [root], boss: [root] }"), Read(file), deletes).FindLockout([caller]);
+        Assert.Equal(refusal is null, lockout is null);
+        Assert.Contains(refusal ?? "", lockout ?? "", StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_sync_grants_before_it_revokes()
+    {
+        var current = Read("roles: { old: { read: a/ }, both: { write: b/ } }\nusers: { anna: [old], gone: [] }");
+        var wanted = Read("roles: { new: { read: a/ }, both: { read: b/ } }\nusers: { anna: [new] }");
+        Assert.Equal(
+            [
+                "+Read on 'b/' for role 'both' (ReadWrite)", "+role 'new' (None)", "+Read on 'a/' for role 'new' (Read)",
+                "+role 'new' for user 'anna' (None)", "-role 'old' for user 'anna' (None)", "-user 'gone' (None)",
+                "-Write on 'b/' for role 'both' (Read)", "-role 'old' (None)",
+            ],
+            new AccessPlan(current, wanted, deletes: true).Steps.Select(step => $"{(step.Adds ? '+' : '-')}{step} ({step.Result})"));
+    }
+
+    private static AccessPolicy Read(string text, Encoding? encoding = null)
+    {
+        var path = Path.Combine(Directory.CreateDirectory(TestPaths.NewFolder()).FullName, "access.yaml");
+        File.WriteAllText(path, text, encoding ?? Encoding.UTF8);
+        return new AccessFileReader(new(), deletes: true).Read(path);
+    }
+}
