@@ -10,19 +10,41 @@ namespace PSModule.Tests;
 
 public sealed class DocsTests
 {
-    /// <summary>Each topic has a folder, and each cmdlet a file in it.</summary>
+    /// <summary>The cmdlets that a new user needs, by job.</summary>
+    private static readonly (string Job, string[] Cmdlets)[] Everyday =
+    [
+        ("connect", ["Connect-KvCluster", "Export-KvProfile", "Import-KvProfile"]),
+        ("use keys and secrets", ["Get-KvKey", "Set-KvKey", "Remove-KvKey", "Watch-KvKey", "Get-KvSecret"]),
+        ("deploy settings", ["Sync-KvKey", "Export-KvKey", "Get-KvChange", "Undo-KvChange", "Restore-KvKey"]),
+        ("run tasks", ["Invoke-KvTask", "Get-KvTask", "Get-KvTaskRun"]),
+        ("use locks", ["Use-KvLock", "Get-KvLock", "Lock-KvResource", "Unlock-KvResource"]),
+        ("grant access", ["New-KvUser", "New-KvRole", "Grant-KvPermission", "Grant-KvRole"]),
+        ("run a cluster", ["Install-KvCluster", "Update-KvCluster", "Get-KvClusterStatus", "Get-KvMember"]),
+        ("back it up", ["Enable-KvBackup", "Get-KvBackup"]),
+    ];
+
+    /// <summary>The other cmdlets follow by topic, which is the folder of their source file.</summary>
     [Fact]
     public void Cmdlets()
     {
-        var folder = Commands.Source("PSModule", "Commands");
-        var topics = Commands.Imported.Keys.GroupBy(name => new FileInfo(Directory.GetFiles(
-            folder, name.Replace("-", "", StringComparison.Ordinal) + "Command.cs", SearchOption.AllDirectories).Single()).Directory!.Name);
-        HasPart("powershell.md", "cmdlets", Table(
-            ["topic", "cmdlets"],
-            topics.OrderBy(static topic => topic.Key, StringComparer.Ordinal).Select(static topic => new[]
-            {
-                topic.Key, string.Join(", ", topic.Select(static name => $"[{name}](../PSModule/Help/{name}.md)")),
-            })));
+        var everyday = Everyday.SelectMany(static row => row.Cmdlets).ToList();
+        Assert.Empty(everyday.Except(Commands.Imported.Keys));
+        var topics = Commands.Imported.Keys.Except(everyday).GroupBy(TopicOf)
+            .OrderBy(static topic => topic.Key, StringComparer.Ordinal);
+
+        var first = Table(["to", "everyday cmdlets"], Everyday.Select(row => Row(row.Job, row.Cmdlets)));
+        var others = Table(["topic", "other cmdlets"], topics.Select(topic => Row(topic.Key, topic)));
+        HasPart("powershell.md", "cmdlets", $"{first}\n{others}");
+
+        static string TopicOf(string name)
+        {
+            var file = name.Replace("-", "", StringComparison.Ordinal) + "Command.cs";
+            var folder = new DirectoryInfo(Commands.Source("PSModule", "Commands"));
+            return folder.GetFiles(file, SearchOption.AllDirectories).Single().Directory!.Name;
+        }
+
+        static string[] Row(string label, IEnumerable<string> names) =>
+            [label, string.Join(", ", names.Select(name => $"[{name}](../PSModule/Help/{name}.md)"))];
     }
 
     /// <summary>Scripts depend on the parameters and their positions. Get-Help shows the syntax to users.</summary>

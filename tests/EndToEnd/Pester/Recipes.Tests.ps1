@@ -192,7 +192,7 @@ Describe 'The README' {
         # The remoting tests run the block that installs three machines.
         $blocks = [regex]::Matches((Get-Content -Raw "$root/README.md"), '(?s)```powershell\r?\n(.*?)```') |
             ForEach-Object { $_.Groups[1].Value } | Where-Object { $_ -notmatch 'New-PSSession' }
-        $blocks | Should -HaveCount 6
+        $blocks | Should -HaveCount 7
 
         # Another server may have the default port, so a member of the shared cluster takes its place.
         $blocks[0] | Should -BeLike '*127.0.0.1:2379*'
@@ -200,12 +200,14 @@ Describe 'The README' {
             "Set-StrictMode -Version Latest; Set-Location '$root'"
             $blocks[0].Replace('127.0.0.1:2379', ([uri] (Get-KvNode spec-n1).ClientUrl).Authority)
             "Set-Location '$((New-Item "$TestDrive/readme" -ItemType Directory).FullName)'"
-            $blocks[1..4]
+            # A function takes precedence over the cmdlet.
+            'function Read-Host { ConvertTo-SecureString typed -AsPlainText -Force }'
+            $blocks[1..5]
             # The last block removes the cluster, so read the results before it.
             '$demo = Connect-KvCluster demo -NoDefault'
             '"keys: $((Get-KvKey -Connection $demo).Key)"'
             '"changes: $(@(Get-KvChange app/ -Connection $demo).Count)"'
-            $blocks[5]
+            $blocks[6]
         )
         # A new user has no such variable, which would outrank the local cluster.
         $endpoints, $env:ETCDCTL_ENDPOINTS = $env:ETCDCTL_ENDPOINTS, $null
@@ -217,7 +219,8 @@ Describe 'The README' {
         }
 
         # The ids of errors would also be strings.
-        $output | Where-Object { $_ -is [string] } | Should -Be 'keys: kv-tasks/report/record last-report', 'changes: 2'
+        $output | Where-Object { $_ -is [string] } |
+            Should -Be 'typed', 'keys: app/db/password kv-tasks/report/record last-report', 'changes: 3'
         ($output | Where-Object { $_ -is [Kv.PowerShell.Model.KvKey] }).Value | Should -Be hello
         ($output | Where-Object { $_ -is [Kv.PowerShell.Model.KvMember] }).Name | Sort-Object | Should -Be demo-n1, demo-n2, demo-n3
         $left | Should -BeNullOrEmpty

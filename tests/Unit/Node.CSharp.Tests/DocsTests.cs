@@ -89,17 +89,18 @@ public sealed class DocsTests
             .Where(flag => flag.Kind != FlagKind.Legacy && flag.NoEffect is null)
             .GroupBy(flag => flag.Group).OrderBy(group => group.Key)
             .Select(group => $"### {group.Key}\n\n" + Table(
-                ["flag", "variable", "default", "meaning"],
+                ["flag", "default", "meaning"],
                 group.Select(flag => new[]
                 {
                     Code($"--{flag.Name} {flag.Placeholder}".Trim()),
-                    flag.Name is FlagTable.Help or FlagTable.Version ? "" : Code(flag.EnvironmentName("ETCD_")),
                     Code(flag.DefaultText),
                     flag.Help,
                 })));
         var withoutEffect = Table(
             ["flag", "why"],
-            current.Where(flag => flag.NoEffect is not null).Select(flag => new[] { Code("--" + flag.Name), flag.NoEffect! }));
+            current.Where(flag => flag.NoEffect is not null)
+                .GroupBy(flag => flag.NoEffect!, flag => Code("--" + flag.Name))
+                .Select(reason => new[] { string.Join(", ", reason), reason.Key }));
         HasPart("configuration.md", "flags", string.Join('\n', groups));
         HasPart("configuration.md", "flags without effect", withoutEffect);
 
@@ -193,10 +194,15 @@ public sealed class DocsTests
             .Select(message => new[] { $"{message.EventId}", LogLevels.NameOf(message.Level), message.Message })));
 
     [Fact]
-    public void Errors() => HasPart("errors.md", "errors of the node", Table(
-        ["text", "gRPC", "HTTP"],
-        typeof(EtcdErrors).GetProperties(BindingFlags.Public | BindingFlags.Static)
+    public void Errors()
+    {
+        var statuses = typeof(EtcdErrors).GetProperties(BindingFlags.Public | BindingFlags.Static)
             .Select(property => (EtcdException)property.GetValue(null)!)
             .OrderBy(error => error.Message, StringComparer.Ordinal)
-            .Select(error => new[] { Code(error.Message), error.Code.ToString(), $"{JsonErrors.HttpStatus(error.Code)}" })));
+            .GroupBy(error => error.Code, error => $"- {Code(error.Message)}\n")
+            .OrderBy(status => status.Key)
+            .Select(status =>
+                $"### {status.Key} (HTTP {JsonErrors.HttpStatus(status.Key)})\n\n{string.Concat(status)}");
+        HasPart("errors.md", "errors of the node", string.Join('\n', statuses));
+    }
 }
