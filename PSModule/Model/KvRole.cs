@@ -20,6 +20,9 @@ public sealed class KvRole : KvClusterItem, IEquatable<KvRole>
     /// <summary>The permissions. The role root has all permissions, which are not listed.</summary>
     public KvPermission[] Permission { get; }
 
+    /// <summary>Binds a piped role to -Role of Grant-KvRole, where Name would mean the user.</summary>
+    internal string RoleName => Name;
+
     private protected override IEnumerable<KvClusterItem?> Parts => Permission;
 
     /// <inheritdoc/>

@@ -4,8 +4,7 @@ using Kv.PowerShell.Client.Json;
 namespace Kv.PowerShell.Commands;
 
 /// <summary>Grants roles to users.</summary>
-[Cmdlet(VerbsSecurity.Grant, "KvRole", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.Medium,
-    DefaultParameterSetName = ByName)]
+[Cmdlet(VerbsSecurity.Grant, "KvRole", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.Medium)]
 [OutputType(typeof(void))]
 public sealed class GrantKvRoleCommand : RoleGrantCommandBase
 {

@@ -4,8 +4,7 @@ using Kv.PowerShell.Client.Json;
 namespace Kv.PowerShell.Commands;
 
 /// <summary>Revokes roles from users.</summary>
-[Cmdlet(VerbsSecurity.Revoke, "KvRole", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.Medium,
-    DefaultParameterSetName = ByName)]
+[Cmdlet(VerbsSecurity.Revoke, "KvRole", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.Medium)]
 [OutputType(typeof(void))]
 public sealed class RevokeKvRoleCommand : RoleGrantCommandBase
 {

@@ -19,6 +19,7 @@ public sealed class DocsTests
         ("run tasks", ["Invoke-KvTask", "Get-KvTask", "Get-KvTaskRun"]),
         ("use locks", ["Use-KvLock", "Get-KvLock", "Lock-KvResource", "Unlock-KvResource"]),
         ("grant access", ["New-KvUser", "New-KvRole", "Grant-KvPermission", "Grant-KvRole"]),
+        ("review access", ["Get-KvAccess", "Get-KvAuditEvent"]),
         ("run a cluster", ["Install-KvCluster", "Update-KvCluster", "Get-KvClusterStatus", "Get-KvMember"]),
         ("back it up", ["Enable-KvBackup", "Get-KvBackup"]),
     ];

@@ -12,8 +12,7 @@ Describe 'A security review' -Tag Extended {
     BeforeAll {
         $ConfirmPreference = 'None'
         $nodes = New-KvCluster review
-        $flags = '--audit-log=auto', '--bcrypt-cost=4', '--discovery-password=hidden'
-        $nodes | Start-KvNode -ArgumentList ($flags + '--audit-log-reads')
+        $nodes | Start-KvNode -ArgumentList '--audit-log=auto', '--audit-log-reads', '--bcrypt-cost=4', '--discovery-password=hidden'
         $null = $nodes | Connect-KvCluster
         $file = "$TestDrive/access.yaml"
         Set-Content $file @(
@@ -63,7 +62,7 @@ Describe 'A security review' -Tag Extended {
         $found = Get-KvAuditEvent shop/db/host -WarningAction SilentlyContinue | Where-Object Action -NE Count
         [string[]] $found | Should -BeExactly @(
             'ben Write shop/db/host: PermissionDenied', "ben Read shop/db/ (revision $first): OK"
-            'root Write shop/db/host: OK', 'anna Write shop/db/host: OK'
+            'root Write shop/db/host: OK', 'anna Write shop/db/host: OK', 'anna Read shop/db/host: OK'
             ' RoleGrantPermission shop/: OK', ' RoleGrantPermission shop/db/: OK')
         $found[0].Member | Should -BeExactly review-n3
         $found[2].Comment | Should -BeExactly moved
@@ -103,7 +102,7 @@ Describe 'A security review' -Tag Extended {
         $found | Should -Not -BeNullOrEmpty
         "$missing" | Should -BeLike 'The result lacks member review-n3: *'
 
-        Start-KvNode review-n3 -ArgumentList $flags
+        Start-KvNode review-n3 -ArgumentList '--audit-log-reads=false'
         $settings = Wait-SpecSuccess { Get-KvSetting }
         $settings | Where-Object IsInconsistent | ForEach-Object { "$_ $($_.Member)" } |
             Should -BeExactly 'audit-log-reads: true review-n1 review-n2', 'audit-log-reads: false review-n3'

@@ -59,7 +59,10 @@ let ``a user changes only their own password, and only the one that was verified
     let store = secured ()
 
     let changeAs (caller: string) (name: string) (oldHash: string) =
-        askAs store (user store caller) (Command.Auth(AuthChange.UserOwnPassword(name, oldHash, "own")))
+        askAs
+            store
+            (user store caller)
+            (Command.Auth(AuthChange.UserOwnPassword(name, oldHash, "own")))
 
     Assert.Equal(StoreError.PermissionDenied, changeAs "writer" "reader" "h")
     Assert.Equal(StoreError.UserNotFound, changeAs "root" "gone" "h")
