@@ -129,7 +129,8 @@ internal sealed class AuditLog : IDisposable
         try
         {
             file = StandardStreams.TryOpen(_options.File) ?? new RotatingFile(_options.File, _options.Rotation, TimeProvider.System);
-            _rotated = file is RotatingFile rotating && NativeFiles.IsRegular(_options.File) ? rotating : null;
+            _rotated =
+                file is RotatingFile rotating && NativeFiles.IsRegular(_options.File) ? rotating : null;
             isTorn = _rotated is not null && IsTorn(_options.File);
         }
         catch (Exception problem) when (problem is IOException or UnauthorizedAccessException or ArgumentException or NotSupportedException)

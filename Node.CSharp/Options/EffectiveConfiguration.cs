@@ -51,7 +51,8 @@ internal static class EffectiveConfiguration
         return Encoding.UTF8.GetString(buffer.WrittenSpan);
     }
 
-    private static NodeOptions LoadDefaults() => OptionsLoader.Load([], new Dictionary<string, string>()).Options;
+    private static NodeOptions LoadDefaults() =>
+        OptionsLoader.Load([], new Dictionary<string, string>()).Options;
 
     private static bool IsShown(OptionFlag row) => row.HasEffect && row.Kind != FlagKind.Control;
 

@@ -47,7 +47,8 @@ internal static class AccessCalls
     {
         { Range: { } range, Result: Rights.None } =>
             ("role/revoke", new RoleRequest(step.Role!, range.Key, range.End)),
-        { Range: { } range } => ("role/grant", new RoleNameRequest(step.Role!, PermissionOf(range, step.Result))),
+        { Range: { } range } =>
+            ("role/grant", new RoleNameRequest(step.Role!, PermissionOf(range, step.Result))),
         { User: null, Adds: true } => ("role/add", new RoleNameRequest(step.Role!)),
         { User: null } => ("role/delete", new RoleRequest(step.Role!)),
         { Role: null, Adds: true } => ("user/add", NewUser(step.User)),
@@ -68,8 +69,10 @@ internal static class AccessCalls
     private static async Task<AccessPolicy?> TryReadAsync(KvClient client, KvCall call)
     {
         var policy = new AccessPolicy();
-        var users = await client.AuthReadAsync("user/list", EmptyRequest.Instance, call).ConfigureAwait(false);
-        var roles = await client.AuthReadAsync("role/list", EmptyRequest.Instance, call).ConfigureAwait(false);
+        var users =
+            await client.AuthReadAsync("user/list", EmptyRequest.Instance, call).ConfigureAwait(false);
+        var roles =
+            await client.AuthReadAsync("role/list", EmptyRequest.Instance, call).ConfigureAwait(false);
         try
         {
             await ReadEachAsync(
@@ -105,7 +108,8 @@ internal static class AccessCalls
     {
         for (var start = 0; start < names.Length; start += ConcurrentReads)
         {
-            var reads = new ArraySegment<string>(names, start, Math.Min(ConcurrentReads, names.Length - start));
+            var reads =
+                new ArraySegment<string>(names, start, Math.Min(ConcurrentReads, names.Length - start));
             var responses = await Task.WhenAll(reads.Select(read)).ConfigureAwait(false);
             for (var i = 0; i < responses.Length; i++)
             {

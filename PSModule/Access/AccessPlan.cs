@@ -39,7 +39,7 @@ internal sealed class AccessPlan(AccessPolicy current, AccessPolicy wanted, bool
     {
         if (!StaysRoot(AccessPolicy.Root))
         {
-            return "the cluster would have no user root with the role root. Add 'root: [root]' below 'users:'";
+            return "there would be no user root with the role root. Add 'root: [root]' below 'users:'";
         }
 
         return callers.FirstOrDefault(caller => !StaysRoot(caller)) is { } loser

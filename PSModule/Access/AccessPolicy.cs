@@ -56,9 +56,11 @@ internal sealed class AccessPolicy
         }
     }
 
-    public void SetUser(string name, IEnumerable<string> roles) => Users[name] = new(roles, StringComparer.Ordinal);
+    public void SetUser(string name, IEnumerable<string> roles) =>
+        Users[name] = new(roles, StringComparer.Ordinal);
 
-    public bool Holds(string user, string role) => Users.TryGetValue(user, out var roles) && roles.Contains(role);
+    public bool Holds(string user, string role) =>
+        Users.TryGetValue(user, out var roles) && roles.Contains(role);
 
     public Rights RightsOf(string role, AccessRange range) =>
         Roles.TryGetValue(role, out var permissions) ? permissions.RightsOf(range) : Rights.None;

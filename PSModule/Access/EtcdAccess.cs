@@ -11,12 +11,15 @@ internal static class EtcdAccess
     {
         foreach (var user in policy.Users)
         {
-            var held = user.Value
-                .SelectMany(role => PermissionsOf(policy, role), (role, one) => (role, range: one.Key, rights: one.Value))
-                .Where(one => KeyBytes.Overlap(range.Key, range.End, one.range.Key, one.range.End))
-                .ToList();
-            var readsAll = Covers(held.Where(one => one.rights != Rights.Write).Select(one => one.range), range);
-            var writesAll = Covers(held.Where(one => one.rights != Rights.Read).Select(one => one.range), range);
+            var held = (
+                from role in user.Value
+                from permission in PermissionsOf(policy, role)
+                where KeyBytes.Overlap(range.Key, range.End, permission.Key.Key, permission.Key.End)
+                select (role, range: permission.Key, rights: permission.Value)).ToList();
+            var readsAll =
+                Covers(held.Where(one => one.rights != Rights.Write).Select(one => one.range), range);
+            var writesAll =
+                Covers(held.Where(one => one.rights != Rights.Read).Select(one => one.range), range);
             foreach (var (role, keys, rights) in held)
             {
                 var (reads, writes) = (rights != Rights.Write, rights != Rights.Read);

@@ -115,8 +115,8 @@ internal static class ClientError
         return new(KvErrorId.ClusterMismatch, ErrorCategory.InvalidData, message) { EndsCommand = true };
     }
 
-    /// <summary>The error for one member of a review. It does not end the command, which still has the results
-    /// of the other members.</summary>
+    /// <summary>The error for one member of a review. It does not end the command, which still has the
+    /// results of the other members.</summary>
     public static KvRequestException NotAsked(MemberFailure failure) => new(
         ErrorCategory.ResourceUnavailable,
         Printable.Line($"The result lacks member {failure.Member}: {failure.Cause.Message.TrimEnd('.')}."),
@@ -187,7 +187,8 @@ internal static class ClientError
         var leases = RequestSubject.LeasesOf(request).ToList();
         return refusal switch
         {
-            { ErrorId: KvErrorId.PermissionDenied } => RequestSubject.Join(options.CallerName, Things(request)),
+            { ErrorId: KvErrorId.PermissionDenied } =>
+                RequestSubject.Join(options.CallerName, Things(request)),
             KvRevisionException =>
                 RevisionOf(request) is > 0 and var revision ? $"revision {revision}" : null,
             { ErrorId: KvErrorId.LeaseNotFound } when leases.Count > 0 => RequestSubject.Join(null, leases),

@@ -79,9 +79,10 @@ internal sealed class KeyRange(byte[] start, byte[]? end, WildcardPattern? filte
         };
     }
 
-    /// <summary>Selects a folder if the text ends in a slash, a prefix if a typed text ends in *, and otherwise
-    /// one key.</summary>
-    /// <exception cref="KvValueException">A typed text is a pattern, which would silently match nothing.</exception>
+    /// <summary>Selects a folder if the text ends in a slash, a prefix if a typed text ends in *, and
+    /// otherwise one key.</summary>
+    /// <exception cref="KvValueException">A typed text is a pattern, which would silently match
+    /// nothing.</exception>
     public static KeyRange KeyOrFolder(string text, bool isTyped)
     {
         if (!isTyped)
@@ -93,8 +94,8 @@ internal sealed class KeyRange(byte[] start, byte[]? end, WildcardPattern? filte
         return range.Filter is null
             ? range
             : throw KvValueException.InvalidArgument(
-                $"'{text}' is a pattern. Specify a key or a folder. If the * or ? is part of the key, write a "
-                + "backtick before it.");
+                $"'{text}' is a pattern. Specify a key or a folder. If the * or ? is part of the key, "
+                + "write a backtick before it.");
     }
 
     /// <summary>True if the text ends in a * that has no backtick before it.</summary>

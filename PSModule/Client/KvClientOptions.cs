@@ -67,10 +67,10 @@ internal sealed class KvClientOptions
     /// <summary>The user of the login; null if there is none, or if it is not known yet.</summary>
     public string? UserName => Credential?.UserName ?? Identity?.Account?.User;
 
-    /// <summary>The user that the server sees: without a login, the name in the client certificate. Null if it
-    /// is unknown, as with a token.</summary>
-    public string? CallerName =>
-        UserName ?? (Token is null ? ClientIdentity?.Certificate.GetNameInfo(X509NameType.SimpleName, false) : null);
+    /// <summary>The user that the server sees: without a login, the name in the client certificate. Null if
+    /// it is unknown, as with a token.</summary>
+    public string? CallerName => UserName
+        ?? (Token is null ? ClientIdentity?.Certificate.GetNameInfo(X509NameType.SimpleName, false) : null);
 
     /// <summary>Allows sending passwords, tokens and secrets to other machines without TLS.</summary>
     public bool AllowsUnencryptedLogin { get; init; }

@@ -8,7 +8,8 @@ public sealed class KvAuditEvent
     private readonly AuditRecord _record;
     private readonly AuditOperation _operation;
 
-    internal KvAuditEvent(AuditRecord record, AuditOperation operation) => (_record, _operation) = (record, operation);
+    internal KvAuditEvent(AuditRecord record, AuditOperation operation) =>
+        (_record, _operation) = (record, operation);
 
     /// <summary>When the call ended, by the clock of its member.</summary>
     public DateTime Time => AuditTime.ToUtc(_record.Entry.Time).ToLocalTime();
@@ -24,7 +25,8 @@ public sealed class KvAuditEvent
     /// name of their method.</summary>
     public string Action => _operation.Action;
 
-    /// <summary>The key, or a range such as shop/. For other calls, the user, role, member or lease.</summary>
+    /// <summary>The key, or a range such as shop/. For other calls, the user, role, member or
+    /// lease.</summary>
     public string Target => _record.TargetOf(_operation);
 
     /// <summary>OK, or the reason for a failure, such as PermissionDenied.</summary>

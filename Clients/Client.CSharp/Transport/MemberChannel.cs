@@ -222,8 +222,8 @@ internal sealed class MemberChannel : IMemberLink
             SaveDataKeysRequest => Send(Rpc.SaveDataKeys, new(), SecretWire.ToCore),
             ListAccessRequest access => Send(Rpc.ListAccess, access.ToWire(), SecurityWire.ToCore),
             ListOwnAccessRequest => Send(Rpc.ListOwnAccess, new(), SecurityWire.ToCore),
-            ChangeOwnPasswordRequest password =>
-                Send(Rpc.ChangeOwnPassword, password.ToWire(), done => new() { Header = done.Header.ToCore() }),
+            ChangeOwnPasswordRequest password => Send(
+                Rpc.ChangeOwnPassword, password.ToWire(), done => new() { Header = done.Header.ToCore() }),
             SearchAuditRequest search => Send(Rpc.SearchAudit, search.ToWire(), SecurityWire.ToCore),
             ListSettingsRequest => Send(Rpc.ListSettings, new(), SecurityWire.ToCore),
             LeaseCheckRequest check => Send(

@@ -48,8 +48,8 @@ internal static class Rpc
     public static Method<Security.ListOwnAccessRequest, Security.ListAccessResponse> ListOwnAccess =>
         Get(ref field, "kvpb.Security");
 
-    public static Method<Security.ChangeOwnPasswordRequest, Security.ChangeOwnPasswordResponse> ChangeOwnPassword =>
-        Get(ref field, "kvpb.Security");
+    public static Method<Security.ChangeOwnPasswordRequest, Security.ChangeOwnPasswordResponse>
+        ChangeOwnPassword => Get(ref field, "kvpb.Security");
 
     public static Method<Security.SearchAuditRequest, Security.SearchAuditResponse> SearchAudit =>
         Get(ref field, "kvpb.Security");

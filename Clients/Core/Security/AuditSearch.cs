@@ -118,11 +118,12 @@ internal sealed class AuditSearch(ClusterClient client, SearchAuditRequest searc
         if (names.Count > 0)
         {
             batch.Gaps.Add(
-                $"Reads and watches of plain values are not logged on {string.Join(", ", names)}, unlike reads "
-                + "of secrets. To log them, turn on the setting audit-log-reads.");
+                $"Reads and watches of plain values are not logged on {string.Join(", ", names)}, "
+                + "unlike reads of secrets. To log them, turn on the setting audit-log-reads.");
         }
 
-        return [.. sources, .. sources.Select(source => new Source(source.Member, search with { Refused = true }))];
+        var refusals = sources.Select(source => new Source(source.Member, search with { Refused = true }));
+        return [.. sources, .. refusals];
     }
 
     /// <summary>One of the two logs of a member.</summary>
@@ -141,7 +142,8 @@ internal sealed class AuditSearch(ClusterClient client, SearchAuditRequest searc
 
         public async Task ReadAsync(SecurityClient security)
         {
-            var page = await security.SendToAsync(member, search with { Cursor = _cursor }).ConfigureAwait(false);
+            var page =
+                await security.SendToAsync(member, search with { Cursor = _cursor }).ConfigureAwait(false);
             // Concurrent calls may have written their lines in another order than that of their times.
             Entries = new(page.Entries.OrderByDescending(entry => entry.Time));
             (_cursor, _gaps, LogsReads) = (page.Cursor, page.Gaps, page.LogsReads);

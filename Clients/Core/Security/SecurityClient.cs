@@ -36,7 +36,8 @@ internal sealed class SecurityClient(ClusterClient client, Call call)
 
     public Task<Response> ChangeOwnPasswordAsync(string user, string oldPassword, string password)
     {
-        var request = new ChangeOwnPasswordRequest { Name = user, OldPassword = oldPassword, Password = password };
+        var request =
+            new ChangeOwnPasswordRequest { Name = user, OldPassword = oldPassword, Password = password };
         return SendAsync(request, new(IsRepeatable: false));
     }
 
@@ -56,7 +57,8 @@ internal sealed class SecurityClient(ClusterClient client, Call call)
             {
                 results.Add(await result.ConfigureAwait(false));
             }
-            catch (Exception problem) when (problem is IFailed && !problem.IsRefusal(RpcCode.PermissionDenied))
+            catch (Exception problem)
+                when (problem is IFailed && !problem.IsRefusal(RpcCode.PermissionDenied))
             {
                 failures.Add(new(name, problem));
             }
@@ -124,7 +126,8 @@ internal sealed class SecurityClient(ClusterClient client, Call call)
         catch (Exception problem) when (ChangeCall.IsUnsupported(problem))
         {
             var endpoint = problem.AsFailure()!.LastError?.Endpoint;
-            var message = $"this command needs Kv 0.8.0 or later, but {endpoint} runs etcd or an earlier release";
+            var message =
+                $"this command needs Kv 0.8.0 or later, but {endpoint} runs etcd or an earlier release";
             throw client.Fail(FailureKind.Unsupported, RpcCode.Unimplemented, message);
         }
     }

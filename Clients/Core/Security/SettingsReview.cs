@@ -16,7 +16,8 @@ internal static class SettingsReview
         var security = new SecurityClient(client, call);
         var (members, failures) = await security.AskAllAsync(async member =>
         {
-            var response = await security.SendToAsync(member, new ListSettingsRequest()).ConfigureAwait(false);
+            var response =
+                await security.SendToAsync(member, new ListSettingsRequest()).ConfigureAwait(false);
             return (member.Name, response.Settings);
         }).ConfigureAwait(false);
         return (Compare(members), failures);
@@ -26,7 +27,8 @@ internal static class SettingsReview
     public static List<ClusterSetting> Compare(IEnumerable<(string Name, MemberSetting[] Settings)> members)
     {
         var byName = members
-            .SelectMany(member => member.Settings, (member, setting) => (Member: member.Name, Setting: setting))
+            .SelectMany(
+                member => member.Settings, (member, setting) => (Member: member.Name, Setting: setting))
             .GroupBy(one => one.Setting.Name)
             .Where(all => all.Any(one => one.Setting.Value != one.Setting.Default))
             .OrderBy(all => all.Key, StringComparer.Ordinal);
@@ -51,7 +53,8 @@ internal static class SettingsReview
             return setting.Value;
         }
 
-        var isPlain = setting.Name.EndsWith("-urls", StringComparison.Ordinal) && setting.Value.Contains("http://");
+        var isPlain =
+            setting.Name.EndsWith("-urls", StringComparison.Ordinal) && setting.Value.Contains("http://");
         return isPlain ? "http" : "set";
     }
 }

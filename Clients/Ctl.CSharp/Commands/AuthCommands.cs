@@ -180,7 +180,8 @@ internal sealed class UserPasswordCommand : CtlCommand
         run.Print(Reply.Of(response, response.Header, output => output.Line("Password updated")));
     }
 
-    /// <summary>A user without the role root changes their own password with the one of their login.</summary>
+    /// <summary>A user without the role root changes their own password with the one of their
+    /// login.</summary>
     private static async Task<AuthUserChangePasswordResponse> ChangeAsync(
         Connection connection, AuthUserChangePasswordRequest request)
     {
@@ -190,7 +191,8 @@ internal sealed class UserPasswordCommand : CtlCommand
             return await connection.WriteAsync(Rpc.UserChangePassword, request);
         }
         catch (KvException denied) when (denied.IsRefusal(RpcCode.PermissionDenied)
-            && !ProgramName.IsEtcdctl && settings is { LogsIn: true, Identity: null } && settings.User == request.Name)
+            && !ProgramName.IsEtcdctl && settings is { LogsIn: true, Identity: null }
+            && settings.User == request.Name)
         {
             var old = Credentials.Read(settings, connection.Endpoints[0]).Password;
             var changed = await new SecurityClient(connection.Core, CancellationToken.None)

@@ -6,7 +6,8 @@ using Kv.Ctl.Output;
 
 namespace Kv.Ctl.Commands;
 
-internal abstract class SecurityCommand(string name, string help, string usage = "") : CtlCommand(name, help, usage)
+internal abstract class SecurityCommand(string name, string help, string usage = "")
+    : CtlCommand(name, help, usage)
 {
     public override IReadOnlyList<OutputFormat> Missing => [OutputFormat.Fields, OutputFormat.Protobuf];
 
@@ -50,7 +51,8 @@ internal abstract class SecurityCommand(string name, string help, string usage =
     {
         foreach (var failure in failures)
         {
-            Console.Error.WriteLine(KeyText.Printable($"Cannot ask member {failure.Member}: {failure.Cause.Message}"));
+            Console.Error.WriteLine(
+                KeyText.Printable($"Cannot ask member {failure.Member}: {failure.Cause.Message}"));
         }
     }
 
@@ -111,7 +113,8 @@ internal sealed class SettingsCommand()
         Print(
             run,
             ["name", "value", "members", "note"],
-            settings.ConvertAll<object[]>(one => [one.Name, one.Value, one.Members, one.IsInconsistent ? "differs" : ""]));
+            settings.ConvertAll<object[]>(
+                one => [one.Name, one.Value, one.Members, one.IsInconsistent ? "differs" : ""]));
         RequireComplete(failures);
     }
 }
@@ -119,8 +122,10 @@ internal sealed class SettingsCommand()
 internal sealed class AuditCommand : SecurityCommand
 {
     private readonly Flag<bool> _prefix = PrefixFlag();
-    private readonly Flag<string> _by = Flag.NonEmptyText("by", "Only the calls of this user or domain account.");
-    private readonly Flag<string> _since = Flag.NonEmptyText("since", "Leave out earlier calls: a time, or 24h (ago).");
+    private readonly Flag<string> _by =
+        Flag.NonEmptyText("by", "Only the calls of this user or domain account.");
+    private readonly Flag<string> _since =
+        Flag.NonEmptyText("since", "Leave out earlier calls: a time, or 24h (ago).");
     private readonly Flag<string> _until = Flag.NonEmptyText("until", "Leave out later calls.");
     private readonly Flag<long> _limit = Flag.Number("limit", "Maximum number of calls; 0 for no limit.");
 
@@ -152,7 +157,8 @@ internal sealed class AuditCommand : SecurityCommand
             batch.Gaps.ForEach(gap => Console.Error.WriteLine($"Warning: {KeyText.Printable(gap)}"));
             foreach (var record in batch.Records.TakeWhile(_ => left-- > 0))
             {
-                run.Print(new() { Simple = output => Write(output, record), Json = json => Write(json, record) });
+                run.Print(
+                    new() { Simple = output => Write(output, record), Json = json => Write(json, record) });
             }
         }
 
@@ -161,11 +167,13 @@ internal sealed class AuditCommand : SecurityCommand
 
     private static void Write(Out output, AuditRecord record)
     {
-        var time = AuditTime.ToUtc(record.Entry.Time).ToString("yyyy-MM-ddTHH:mm:ss.fffZ", CultureInfo.InvariantCulture);
+        var time = AuditTime.ToUtc(record.Entry.Time)
+            .ToString("yyyy-MM-ddTHH:mm:ss.fffZ", CultureInfo.InvariantCulture);
         foreach (var operation in record.Entry.Operations)
         {
+            var target = record.DescribeTarget(operation);
             string[] cells =
-                [time, record.Author, operation.Action, record.DescribeTarget(operation), record.Entry.Result, record.Member];
+                [time, record.Author, operation.Action, target, record.Entry.Result, record.Member];
             output.Line(string.Join('\t', cells.Select(KeyText.Printable)));
         }
     }
@@ -181,6 +189,13 @@ internal sealed class AuditCommand : SecurityCommand
         var range = RangeOf(run, _prefix);
         var (since, until) = (TimeOf(run.Get(_since)), TimeOf(run.Get(_until)));
         Invocation.Require(until == 0 || since <= until, "--since is later than --until");
-        return new() { Key = range?.Key, RangeEnd = range?.RangeEnd, User = run.Get(_by), Since = since, Until = until };
+        return new()
+        {
+            Key = range?.Key,
+            RangeEnd = range?.RangeEnd,
+            User = run.Get(_by),
+            Since = since,
+            Until = until,
+        };
     }
 }

@@ -19,7 +19,8 @@ internal sealed class AuthCalls(
     ReplicatedStore store, ResponseHeaders headers, Passwords passwords, PasswordLogins logins,
     ITokens tokens, NodeOptions options, IdentityLogins? identities = null)
 {
-    public async ValueTask<AuthEnableResponse> EnableAsync(AuthEnableRequest request, Caller caller, CallToken token)
+    public async ValueTask<AuthEnableResponse> EnableAsync(
+        AuthEnableRequest request, Caller caller, CallToken token)
     {
         var auth = (await store.ReadAsync(token)).Auth;
         if (!auth.IsEnabled && AwaitsPassword(auth))

@@ -96,7 +96,8 @@ internal sealed class CallLog : IDisposable
                 call.Request?.CalculateSize() ?? 0, call.Response?.CalculateSize() ?? 0);
         }
 
-        if (_audit is not null && (_includesReads || IsRefusal(call.Error) || !IsRead(call)) && !IsProbe(call))
+        if (_audit is not null && (_includesReads || IsRefusal(call.Error) || !IsRead(call))
+            && !IsProbe(call))
         {
             WriteAudit(call);
         }
@@ -183,7 +184,8 @@ internal sealed class CallLog : IDisposable
         HealthCheckRequest or StatusRequest or AuthStatusRequest or MemberListRequest => call.Error is null,
         RangeRequest { RangeEnd.IsEmpty: true, Key.Span: var key }
             when key is [0] || key.SequenceEqual("health"u8) =>
-            call.Response is RangeResponse { Count: 0 } || call.Error?.StatusCode == StatusCode.PermissionDenied,
+            call.Response is RangeResponse { Count: 0 }
+                || call.Error?.StatusCode == StatusCode.PermissionDenied,
         _ => false,
     };
 

@@ -133,7 +133,8 @@ internal sealed class RpcCatalog(
         security.ListAccessAsync);
 
     public UnaryRpc<ListOwnAccessRequest, ListAccessResponse> ListOwnAccess { get; } = new(
-        gate, new(SecurityName, "ListOwnAccess", AccessRule.User, "/v3/security/access/own") { IsRead = true },
+        gate,
+        new(SecurityName, "ListOwnAccess", AccessRule.User, "/v3/security/access/own") { IsRead = true },
         security.ListOwnAccessAsync);
 
     public UnaryRpc<ChangeOwnPasswordRequest, ChangeOwnPasswordResponse> ChangeOwnPassword { get; } = new(

@@ -14,7 +14,8 @@ internal sealed class AuditFilter(SearchAuditRequest search, AuditPosition posit
 
     private const int ResponseBytes = 1 << 20;
 
-    /// <summary>The first lines of a file are older than the rotation, unless the clock was adjusted.</summary>
+    /// <summary>The first lines of a file are older than the rotation, unless the clock was
+    /// adjusted.</summary>
     private static readonly TimeSpan RotationTolerance = TimeSpan.FromSeconds(1);
 
     private readonly byte[] _key = search.Key.ToByteArray();
@@ -61,7 +62,8 @@ internal sealed class AuditFilter(SearchAuditRequest search, AuditPosition posit
         var isComplete = search.Refused ? !isRotated : position is { IsAtStart: true, WasEmpty: true };
         if (!isComplete)
         {
-            var text = position.Oldest > 0 ? $"the log begins at {Show(position.Oldest)}" : "the log is empty";
+            var text =
+                position.Oldest > 0 ? $"the log begins at {Show(position.Oldest)}" : "the log is empty";
             AddGap(long.MinValue, position.Oldest, text);
         }
     }
@@ -75,7 +77,8 @@ internal sealed class AuditFilter(SearchAuditRequest search, AuditPosition posit
         }
     }
 
-    private static string Show(long time) => AuditTime.ToUtc(time).ToString("u", CultureInfo.InvariantCulture);
+    private static string Show(long time) =>
+        AuditTime.ToUtc(time).ToString("u", CultureInfo.InvariantCulture);
 
     /// <summary>Adds a gap if its period overlaps that of the search.</summary>
     /// <param name="until">The end of the period; 0 if it lasts until now.</param>
@@ -104,7 +107,8 @@ internal sealed class AuditFilter(SearchAuditRequest search, AuditPosition posit
 
         if (line.DroppedLines > 0)
         {
-            var text = $"{line.DroppedLines} lines before {Show(time)} were dropped, because the disk was slow";
+            var text =
+                $"{line.DroppedLines} lines before {Show(time)} were dropped, because the disk was slow";
             AddGap(long.MinValue, time, text);
         }
 
@@ -164,7 +168,8 @@ internal sealed class AuditFilter(SearchAuditRequest search, AuditPosition posit
         _bytes += entry.CalculateSize();
     }
 
-    /// <summary>The log has only the beginning of a watch. A restart of the member ends all watches.</summary>
+    /// <summary>The log has only the beginning of a watch. A restart of the member ends all
+    /// watches.</summary>
     private void TakeEarlierCall(AuditLine line, long time)
     {
         var hasRestarted = position.Start > 0 && position.Start < search.Since;

@@ -9,7 +9,8 @@ namespace Kv.Node.Api.Security;
 /// pages, and a rotation in between neither repeats nor skips a line.</summary>
 internal sealed class AuditReader(RotatingFile files, AuditPosition position, AuditFilter filter)
 {
-    /// <summary>A page ends after this many bytes, so that a search without matches has short calls.</summary>
+    /// <summary>A page ends after this many bytes, so that a search without matches has short
+    /// calls.</summary>
     private const int PageBytes = 8 << 20;
 
     private const int BlockBytes = 256 << 10;

@@ -84,14 +84,15 @@ internal sealed class SecurityCalls(
         Require(request.Password.Any(letter => letter != '\0'), "the new password is empty");
         Require(Passwords.IsSet(user), "this user has no password, and only root can set the first one");
         var client = origin.Metadata.Client;
-        var isCorrect = await logins.VerifyAsync(user.Name, request.OldPassword, user.PasswordHash, client, token);
+        var isCorrect =
+            await logins.VerifyAsync(user.Name, request.OldPassword, user.PasswordHash, client, token);
         Require(isCorrect, "the old password is wrong");
         // A member of an earlier release would exit at this entry.
         if (await secrets.FindEarlierReleaseAsync(token) is { } obstacle)
         {
             throw new EtcdException(
                 StatusCode.FailedPrecondition,
-                $"auth: only root can change passwords until every member runs Kv 0.8.0 or later: {obstacle}");
+                $"auth: only root can change passwords until all members run Kv 0.8.0: {obstacle}");
         }
 
         var hash = await passwords.HashAsync(request.Password, token);
@@ -121,7 +122,8 @@ internal sealed class SecurityCalls(
         }
     }
 
-    private static IEnumerable<(string Role, Permission Permission)> PermissionsOf(User user, AuthState auth) =>
+    private static IEnumerable<(string Role, Permission Permission)> PermissionsOf(
+        User user, AuthState auth) =>
         from role in user.Roles
         from permission in role == Names.RootRole ? [Everything] : auth.FindRole(role)?.Permissions ?? []
         select (role, permission);

@@ -35,12 +35,14 @@ public sealed class GetKvAccessCommand : KvConnectedCommandBase
     {
         try
         {
-            return Send((client, call) => new SecurityClient(client.Core, call).ListAccessAsync(range?.ToRequest()))
+            var keys = range?.ToRequest();
+            return Send((client, call) => new SecurityClient(client.Core, call).ListAccessAsync(keys))
                 .Entries;
         }
         catch (KvException failure) when (failure.ErrorId == KvErrorId.PermissionDenied)
         {
-            failure.Advice = "Only root can list other users. Without a key, Get-KvAccess lists your own permissions.";
+            failure.Advice =
+                "Only root can list other users. Without a key, Get-KvAccess lists your own permissions.";
             throw;
         }
         catch (KvException failure) when (failure.Code == KvStatusCode.Unimplemented && range is not null)

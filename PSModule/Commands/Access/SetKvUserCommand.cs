@@ -30,7 +30,8 @@ public sealed class SetKvUserCommand : KvConnectedCommandBase
     [ValidateNotNull]
     public PSCredential? Credential { get; set; }
 
-    /// <summary>Your current password. With it, you can change your own password without being root.</summary>
+    /// <summary>Your current password. With it, you can change your own password without being
+    /// root.</summary>
     [Parameter]
     [SecretTransformation]
     [ValidateNotNull]
@@ -52,7 +53,8 @@ public sealed class SetKvUserCommand : KvConnectedCommandBase
             else if (ShouldProcess($"user '{name}'", "Change the password"))
             {
                 var old = new NetworkCredential(string.Empty, OldPassword).Password;
-                Send((client, call) => new SecurityClient(client.Core, call).ChangeOwnPasswordAsync(name, old, password));
+                Send((client, call) =>
+                    new SecurityClient(client.Core, call).ChangeOwnPasswordAsync(name, old, password));
                 Say("The password has been changed. Connect again with the new password.");
             }
         });
@@ -67,7 +69,8 @@ public sealed class SetKvUserCommand : KvConnectedCommandBase
         }
         catch (KvException failure) when (failure.ErrorId == KvErrorId.PermissionDenied)
         {
-            (failure.Advice, failure.RecommendedAction) = ("To change your own password, add -OldPassword.", null);
+            (failure.Advice, failure.RecommendedAction) =
+                ("To change your own password, add -OldPassword.", null);
             throw;
         }
     }

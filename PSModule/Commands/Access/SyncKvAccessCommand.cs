@@ -56,7 +56,8 @@ public sealed class SyncKvAccessCommand : KvClusterCommandBase
         }
 
         var (target, summary) = (Printable.Line(path), Summarize(plan));
-        var kept = plan.Kept > 0 ? $" -Delete would remove {plan.Kept} users, roles or grants." : string.Empty;
+        var kept =
+            plan.Kept > 0 ? $" -Delete would remove {plan.Kept} users, roles or grants." : string.Empty;
         if (plan.Steps.Count == 0)
         {
             Say($"There is nothing to do: the cluster has all roles and users of {target}.{kept}");
@@ -78,7 +79,8 @@ public sealed class SyncKvAccessCommand : KvClusterCommandBase
         }
     }
 
-    private void Emit(AccessPlan plan) => plan.Steps.ForEach(step => WriteObject(new KvAccessDifference(step)));
+    private void Emit(AccessPlan plan) =>
+        plan.Steps.ForEach(step => WriteObject(new KvAccessDifference(step)));
 
     /// <summary>etcd does not say who the caller is. If the login does not show it either, the caller may be
     /// any user with the role root.</summary>
@@ -91,7 +93,9 @@ public sealed class SyncKvAccessCommand : KvClusterCommandBase
 
         try
         {
-            return [Send(static (client, call) => new SecurityClient(client.Core, call).ListAccessAsync(null)).Caller];
+            var own =
+                Send(static (client, call) => new SecurityClient(client.Core, call).ListAccessAsync(null));
+            return [own.Caller];
         }
         catch (KvException failure) when (failure.Code == KvStatusCode.Unimplemented)
         {
@@ -111,7 +115,8 @@ public sealed class SyncKvAccessCommand : KvClusterCommandBase
         RunSteps(plan.Steps);
         if (plan.Steps.Contains(new(Adds: true, AccessPolicy.Root, Role: null)))
         {
-            WriteWarning("The new user root has no password. Set one with Set-KvUser before Enable-KvAuthentication.");
+            WriteWarning(
+                "The new user root has no password. Set one with Set-KvUser before Enable-KvAuthentication.");
         }
 
         // Each step raises the revision by one.

@@ -106,7 +106,8 @@ internal sealed class KeyFile(string path, KvFileFormat format, string separator
             }
             else
             {
-                FormatLibrary.Read(format, ReadText(path, format), entries.Add, what => warn($"{path}, {what}."));
+                FormatLibrary.Read(
+                    format, ReadText(path, format), entries.Add, what => warn($"{path}, {what}."));
             }
 
             return entries.Finish();

@@ -5,7 +5,6 @@ using System.Collections.Generic;
 using System.IO;
 using System.Linq;
 using Kv.PowerShell.Model;
-using Kv.PowerShell.Remote;
 
 namespace Kv.PowerShell.Local;
 

@@ -4,7 +4,6 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 using Kv.Node.Options;
-using Kv.PowerShell.Remote;
 
 namespace Kv.PowerShell.Local;
 
@@ -67,7 +66,7 @@ internal sealed record NodeSettings(string Name, string DataDirectory, string Cl
         ("replaces-clusters", ReplacesClusters),
         ("backup-to", BackupTo),
         (BackupList.Setting, EarlierBackups is null ? null : BackupList.Format(EarlierBackups)),
-        .. SafeDefaults.AuditSettings().Select(one => (one.Name, HasAuditLog ? (object?)one.Value : null)),
+        .. AuditSettings.For().Select(one => (one.Name, HasAuditLog ? (object?)one.Value : null)),
         ("cert-file", Certificates?.NodeFile),
         ("key-file", Certificates?.NodeKeyFile),
         ("peer-cert-file", Certificates?.PeerFile),

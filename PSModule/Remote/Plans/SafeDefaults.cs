@@ -7,15 +7,7 @@ namespace Kv.PowerShell.Remote;
 /// them.</summary>
 internal static class SafeDefaults
 {
-    public const string AuditKey = "audit-log";
-
-    /// <summary>The audit logs take at most 256 MiB, a quarter of the space that a machine must
-    /// have.</summary>
-    public static (string Name, string Value)[] AuditSettings(string path = "auto") =>
-        [(AuditKey, path), ("audit-log-max-size", "32"), ("audit-log-max-backups", "7")];
-
-    public static SettingsText WithAuditLog(this SettingsText settings, string path = "auto") =>
-        AuditSettings(path).Aggregate(settings, static (all, one) => all.With(one.Name, one.Value));
+    public const string AuditKey = AuditSettings.Key;
 
     public static SettingsText For(string cluster, MachineFacts machine) => SettingsText.OfCluster(cluster)
         .WithAuditLog(AuditPath(machine))

@@ -14,8 +14,8 @@ public sealed class SecurityTests
         var (first, last) = (cluster.Nodes[0], cluster.Nodes[2]);
         string[] setup =
         [
-            "user add root:p", "user add anna:p", "role add shop", "role grant-permission shop readwrite shop/ --prefix",
-            "user grant-role anna shop", "auth enable",
+            "user add root:p", "user add anna:p", "role add shop",
+            "role grant-permission shop readwrite shop/ --prefix", "user grant-role anna shop", "auth enable",
         ];
         foreach (var command in setup)
         {
@@ -24,19 +24,24 @@ public sealed class SecurityTests
 
         await RunAsync(last, "anna:p", "put shop/a 1");
 
-        Assert.Equal("anna\treadwrite\tshop/\tshop\tall\n", (await RunAsync(first, "anna:p", "access")).Output);
+        Assert.Equal(
+            "anna\treadwrite\tshop/\tshop\tall\n", (await RunAsync(first, "anna:p", "access")).Output);
         Assert.Equal(
             "anna\treadwrite\tshop/\tshop\tpart\nroot\treadwrite\t*\troot\tall\n",
             (await RunAsync(first, "root:p", "access s --prefix")).Output);
         var audit = await RunAsync(first, "root:p", "audit shop/ --by anna --since 1h");
         Assert.Matches($"^\\S+Z\tanna\tWrite\tshop/a\tOK\t{last.Name}\n$", audit.Output);
-        Assert.Contains("Reads and watches of plain values are not logged", audit.Error, StringComparison.Ordinal);
-        var json = JsonNode.Parse((await RunAsync(first, "root:p", "audit shop/a --limit 1 -w json")).Output)!;
+        Assert.Contains(
+            "Reads and watches of plain values are not logged", audit.Error, StringComparison.Ordinal);
+        var json =
+            JsonNode.Parse((await RunAsync(first, "root:p", "audit shop/a --limit 1 -w json")).Output)!;
         Assert.Equal((last.Name, "anna"), ((string?)json["member"], (string?)json["call"]!["user"]));
         var names = string.Join(',', cluster.Nodes.Select(node => node.Name));
-        Assert.Contains($"bcrypt-cost\t4\t{names}\t\n", (await RunAsync(first, "root:p", "settings")).Output, StringComparison.Ordinal);
+        Assert.Contains($"bcrypt-cost\t4\t{names}\t\n", (await RunAsync(first, "root:p", "settings")).Output,
+            StringComparison.Ordinal);
 
-        var changed = await KvCtl.TryWithInputAsync("new\n", $"--endpoints={first.ClientUrl}", "--user=anna:p", "user", "passwd", "anna");
+        var changed = await KvCtl.TryWithInputAsync(
+            "new\n", $"--endpoints={first.ClientUrl}", "--user=anna:p", "user", "passwd", "anna");
         Assert.Equal(new(0, "Password updated\n", ""), changed);
         Assert.Equal(0, (await RunAsync(first, "anna:new", "get shop/a")).ExitCode);
 
@@ -45,7 +50,8 @@ public sealed class SecurityTests
         follower.Kill();
         var partial = await RunAsync(leader, "root:p", "audit");
         Assert.Equal(1, partial.ExitCode);
-        Assert.Contains($"the result lacks these members: {follower.Name}", partial.Error, StringComparison.Ordinal);
+        Assert.Contains(
+            $"the result lacks these members: {follower.Name}", partial.Error, StringComparison.Ordinal);
     }
 
     private static Task<CommandResult> RunAsync(Node node, string user, string command) =>

@@ -272,6 +272,7 @@ Describe 'The files of New-KvCluster' {
         $root.GetNetworkCredential().Password | & "$repository/artifacts/kvnode/kvnode" init --cluster-key-file "$TestDrive/plan/kv.key" 'b,c'
         $null = $plan | Connect-KvCluster -Credential $root
         Set-KvKey greeting hello
+        (Get-KvAuditEvent greeting -WarningAction SilentlyContinue).User | Should -BeExactly root
         Assert-Cluster b c
     }
 }

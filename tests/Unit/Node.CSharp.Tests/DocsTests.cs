@@ -144,6 +144,7 @@ public sealed class DocsTests
         new[] { KV.Descriptor.File, V3LockReflection.Descriptor, V3ElectionReflection.Descriptor, HealthReflection.Descriptor }
             .Append(Protos.Changes.ChangesReflection.Descriptor)
             .Append(Protos.Secrets.SecretsReflection.Descriptor)
+            .Append(Protos.Security.SecurityReflection.Descriptor)
             .SelectMany(static file => file.Services)
             .SelectMany(static service => service.Methods)
             .Select(static method => $"{method.Service.FullName}/{method.Name}");

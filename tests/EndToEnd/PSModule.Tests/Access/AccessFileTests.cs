@@ -1,5 +1,6 @@
 using System.Text;
 using Kv.PowerShell.Access;
+using Kv.PowerShell.Commands;
 using Kv.PowerShell.Errors;
 using PSModule.Tests.Hosting;
 
@@ -51,7 +52,8 @@ public sealed class AccessFileTests
                 write: [{ prefix: shop/ }]
                 readwrite: [{ key: odd/ }, { to: m, from: a }]
             """;
-        Assert.Empty(new AccessPlan(Read(Plain), Read(Typed.ReplaceLineEndings("\r\n"), Encoding.Unicode), true).Steps);
+        Assert.Empty(new AccessPlan(
+            Read(Plain), Read(Typed.ReplaceLineEndings("\r\n"), Encoding.Unicode), true).Steps);
     }
 
     [Theory]
@@ -69,12 +71,14 @@ public sealed class AccessFileTests
     [InlineData("roles:\n  r:\n    read: [{ to: a }]", "line 3: a permission has 'key'")]
     [InlineData("roles:\n  root:\n    read: a", "line 2: the role root always has all permissions")]
     public void An_error_names_its_line(string text, string error) =>
-        Assert.Contains(error, Assert.Throws<KvValueException>(() => Read(text)).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            error, Assert.Throws<KvValueException>(() => Read(text)).Message, StringComparison.Ordinal);
 
     [Fact]
     public void All_errors_are_reported_at_once() => Assert.Matches(
         "(?s)line 2: .*line 5: ",
-        Assert.Throws<KvValueException>(() => Read("users:\n  anna: [x]\nroles:\n  r:\n    raed: a")).Message);
+        Assert.Throws<KvValueException>(() => Read("users:\n  anna: [x]\nroles:\n  r:\n    raed: a"))
+            .Message);
 
     [Theory]
     [InlineData("users: { boss: [root] }", false, "boss", null)]
@@ -85,9 +89,11 @@ public sealed class AccessFileTests
     [InlineData("users: { boss: [root] }", true, "boss", "no user root")]
     [InlineData("users: { boss: [root], root: [] }", true, "boss", "no user root")]
     [InlineData("", true, "root", "no user root")]
-    public void A_sync_must_leave_root_and_its_caller_in_charge(string file, bool deletes, string caller, string? refusal)
+    public void A_sync_must_leave_root_and_its_caller_in_charge(
+        string file, bool deletes, string caller, string? refusal)
     {
-        var lockout = new AccessPlan(Read("users: { root: [root], boss: [root] }"), Read(file), deletes).FindLockout([caller]);
+        var lockout = new AccessPlan(Read("users: { root: [root], boss: [root] }"), Read(file), deletes)
+            .FindLockout([caller]);
         Assert.Equal(refusal is null, lockout is null);
         Assert.Contains(refusal ?? "", lockout ?? "", StringComparison.Ordinal);
     }
@@ -95,15 +101,18 @@ public sealed class AccessFileTests
     [Fact]
     public void A_sync_grants_before_it_revokes()
     {
-        var current = Read("roles: { old: { read: a/ }, both: { write: b/ } }\nusers: { anna: [old], gone: [] }");
+        var current =
+            Read("roles: { old: { read: a/ }, both: { write: b/ } }\nusers: { anna: [old], gone: [] }");
         var wanted = Read("roles: { new: { read: a/ }, both: { read: b/ } }\nusers: { anna: [new] }");
         Assert.Equal(
             [
-                "+Read on 'b/' for role 'both' (ReadWrite)", "+role 'new' (None)", "+Read on 'a/' for role 'new' (Read)",
-                "+role 'new' for user 'anna' (None)", "-role 'old' for user 'anna' (None)", "-user 'gone' (None)",
+                "+Read on 'b/' for role 'both' (ReadWrite)", "+role 'new' (None)",
+                "+Read on 'a/' for role 'new' (Read)", "+role 'new' for user 'anna' (None)",
+                "-role 'old' for user 'anna' (None)", "-user 'gone' (None)",
                 "-Write on 'b/' for role 'both' (Read)", "-role 'old' (None)",
             ],
-            new AccessPlan(current, wanted, deletes: true).Steps.Select(step => $"{(step.Adds ? '+' : '-')}{step} ({step.Result})"));
+            new AccessPlan(current, wanted, deletes: true)
+                .Steps.Select(step => $"{(step.Adds ? '+' : '-')}{step} ({step.Result})"));
     }
 
     private static AccessPolicy Read(string text, Encoding? encoding = null)

@@ -14,7 +14,7 @@ public sealed class AccessPropertyTests
 
     [Fact]
     [Trait("Tier", "extended")]
-    public async Task Random_users_and_roles_reach_another_cluster_and_are_reported_as_the_server_checks_them()
+    public async Task Random_users_and_roles_reach_another_cluster_and_are_reported_correctly()
     {
         using var first = await TestCluster.StartAsync(1, "--bcrypt-cost=4");
         using var second = await TestCluster.StartAsync(1, "--bcrypt-cost=4");
@@ -48,7 +48,8 @@ public sealed class AccessPropertyTests
         Assert.Empty(Sync("-Delete"));
 
         string[] Sync(string switches) =>
-            [.. target.Shell.Run($"Sync-KvAccess $a {switches}", path).WithoutErrors().Output.Select(one => $"{one}")];
+            [.. target.Shell.Run($"Sync-KvAccess $a {switches}", path).WithoutErrors()
+                .Output.Select(one => $"{one}")];
     }
 
     internal static async Task AssertReportsAsync(AccessServer server, string[] users)
@@ -63,7 +64,8 @@ public sealed class AccessPropertyTests
                 var whole = entries.Where(entry => entry.UserName == user && !entry.IsPartial).ToList();
                 Assert.Equal(
                     (user, folder, await server.TryAsync(token!, range.Start, range.End ?? [])),
-                    (user, folder, (whole.Exists(entry => entry.CanRead), whole.Exists(entry => entry.CanWrite))));
+                    (user, folder,
+                        (whole.Exists(entry => entry.CanRead), whole.Exists(entry => entry.CanWrite))));
             }
         }
     }
@@ -76,11 +78,12 @@ public sealed class AccessPropertyTests
         for (var i = 0; i < 30; i++)
         {
             var (key, end) = AccessServer.RandomRange(random);
-            var served = await new SecurityClient(client.Core, call).ListAccessAsync(new() { Key = key, RangeEnd = end });
+            var served = await new SecurityClient(client.Core, call)
+                .ListAccessAsync(new() { Key = key, RangeEnd = end });
             Assert.Equal(served.Entries.Select(Show), EtcdAccess.List(policy, new(key, end)).Select(Show));
         }
 
-        static string Show(AccessEntry one) =>
-            $"{one.User} {one.Role} {one.Reads} {one.Writes} {KeyBytes.Show(one.Key, one.RangeEnd)} {one.IsPartial}";
+        static object Show(AccessEntry one) =>
+            (one.User, one.Role, one.Reads, one.Writes, one.IsPartial, KeyBytes.Show(one.Key, one.RangeEnd));
     }
 }

@@ -1,3 +1,4 @@
+using System.Management.Automation;
 using System.Net;
 using System.Text.Json;
 using System.Text.Json.Nodes;
@@ -45,18 +46,16 @@ internal sealed class AccessServer(string url) : IDisposable
         await PostAsync("user/grant", new { user = "root", role = "root" });
         await PostAsync("enable", new { });
         _json.UseToken(await LogInAsync("root", "p"));
-        Connect("root");
+        var root = new PSCredential("root", new NetworkCredential("", "p").SecurePassword);
+        Shell.Run("$null = Connect-KvCluster $a -Credential $b", url, root).WithoutErrors();
     }
-
-    public void Connect(string user) => Shell.Run(
-        "$null = Connect-KvCluster $a -Credential ([pscredential]::new($b, [Net.NetworkCredential]::new('', 'p').SecurePassword))",
-        url, user).WithoutErrors();
 
     /// <summary>Returns null if the login is refused.</summary>
     public async Task<string?> LogInAsync(string name, string password)
     {
         using var json = new JsonClient(url);
-        var reply = await json.PostAsync("/v3/auth/authenticate", JsonSerializer.Serialize(new { name, password }));
+        var reply =
+            await json.PostAsync("/v3/auth/authenticate", JsonSerializer.Serialize(new { name, password }));
         return (string?)reply.Body["token"];
     }
 
@@ -114,14 +113,16 @@ internal sealed class AccessServer(string url) : IDisposable
             foreach (var one in (await PostAsync("role/get", new { role }))["perm"]?.AsArray() ?? [])
             {
                 var rights = ((string[])["READ", "WRITE"]).Where($"{one!["permType"] ?? "READ"}".Contains);
-                lines.UnionWith(rights.Select(right => $"role {role} may {right} {one["key"]} {one["range_end"]}"));
+                lines.UnionWith(
+                    rights.Select(right => $"role {role} may {right} {one["key"]} {one["range_end"]}"));
             }
         }
 
         return lines;
     }
 
-    /// <summary>Returns whether the server lets a login read and write a range. The write never runs.</summary>
+    /// <summary>Returns whether the server lets a login read and write a range. The write never
+    /// runs.</summary>
     public async Task<(bool Reads, bool Writes)> TryAsync(string token, byte[] key, byte[] end)
     {
         using var json = new JsonClient(url);
@@ -129,7 +130,8 @@ internal sealed class AccessServer(string url) : IDisposable
         var range = new { key, range_end = end };
         var read = await json.PostAsync("/v3/kv/range", JsonSerializer.Serialize(range));
         var write = await json.PostAsync(
-            "/v3/kv/txn", JsonSerializer.Serialize(new { failure = new[] { new { request_delete_range = range } } }));
+            "/v3/kv/txn",
+            JsonSerializer.Serialize(new { failure = new[] { new { request_delete_range = range } } }));
         return (read.Status == HttpStatusCode.OK, write.Status == HttpStatusCode.OK);
     }
 
@@ -140,7 +142,8 @@ internal sealed class AccessServer(string url) : IDisposable
     }
 
     private async Task<string[]> ListAsync(string kind) =>
-        [.. ((await PostAsync($"{kind}/list", new { }))[$"{kind}s"]?.AsArray() ?? []).Select(name => (string)name!)];
+        [.. ((await PostAsync($"{kind}/list", new { }))[$"{kind}s"]?.AsArray() ?? [])
+            .Select(name => (string)name!)];
 
     private async Task<JsonNode> PostAsync(string path, object request)
     {

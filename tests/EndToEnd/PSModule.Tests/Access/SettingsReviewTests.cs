@@ -12,7 +12,8 @@ public sealed class SettingsReviewTests
     [InlineData("audit-log", true, "/a", "C:/b", "/a: a; C:/b: b")]
     [InlineData("audit-log", true, "/a", "", "/a: a differs; : b differs")]
     [InlineData("listen-peer-urls", true, "https://a", "https://b", "https://a: a; https://b: b")]
-    [InlineData("listen-peer-urls", true, "https://a", "http://b", "https://a: a differs; http://b: b differs")]
+    [InlineData(
+        "listen-peer-urls", true, "https://a", "http://b", "https://a: a differs; http://b: b differs")]
     public void Members_disagree_unless_only_their_names_and_paths_differ(
         string name, bool isIndividual, string first, string second, string expected)
     {
@@ -21,6 +22,7 @@ public sealed class SettingsReviewTests
         Assert.Equal(expected, string.Join("; ", settings.Select(one =>
             $"{one.Value}: {string.Join(' ', one.Members)}{(one.IsInconsistent ? " differs" : "")}")));
 
-        MemberSetting[] Of(string value) => [new() { Name = name, Value = value, IsIndividual = isIndividual }];
+        MemberSetting[] Of(string value) =>
+            [new() { Name = name, Value = value, IsIndividual = isIndividual }];
     }
 }

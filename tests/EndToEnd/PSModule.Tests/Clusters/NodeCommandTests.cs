@@ -164,6 +164,7 @@ public sealed class NodeCommandTests : IDisposable
         Assert.Equal(["alpha", "beta", "10.0.0.3"], plans.Select(static p => p.Name));
         var members = "alpha=http://alpha:2380,beta=http://beta:2380,10.0.0.3=http://10.0.0.3:2380";
         Assert.Contains($"ETCD_INITIAL_CLUSTER={members}", File.ReadAllLines(plans[1].EnvironmentFile));
+        Assert.Contains("ETCD_AUDIT_LOG=auto", File.ReadAllLines(plans[1].EnvironmentFile));
         Assert.Contains("ETCD_LISTEN_CLIENT_URLS=http://0.0.0.0:2379", File.ReadAllLines(plans[1].EnvironmentFile));
         Assert.Contains("--initial-advertise-peer-urls 'http://beta:2380'", File.ReadAllText(plans[1].PowerShellScript));
 

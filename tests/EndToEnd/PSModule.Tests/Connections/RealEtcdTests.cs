@@ -74,11 +74,12 @@ public abstract class RealEtcdTests : IAsyncLifetime, IDisposable
         await AccessPropertyTests.AssertCopiesAsync(kv, etcd);
 
         Assert.All(await Task.WhenAll(users.Select(user => etcd.LogInAsync(user, ""))), Assert.Null);
+        var password = new NetworkCredential("", "p").SecurePassword;
         Assert.All(
             ["Get-KvAccess", "Get-KvAuditEvent", "Get-KvSetting", "Set-KvUser root $a -OldPassword $a"],
             command => Assert.Contains(
                 "needs Kv 0.8.0 or later",
-                $"{Assert.Single(etcd.Shell.Run(command, new NetworkCredential("", "p").SecurePassword).Errors)}",
+                $"{Assert.Single(etcd.Shell.Run(command, password).Errors)}",
                 StringComparison.Ordinal));
     }
 

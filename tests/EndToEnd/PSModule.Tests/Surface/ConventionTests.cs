@@ -39,7 +39,7 @@ public sealed class ConventionTests
         var attribute = Commands.Attribute(type);
         Assert.Contains(attribute.VerbName, ApprovedVerbs);
         Assert.StartsWith("Kv", attribute.NounName);
-        Assert.False(attribute.NounName.EndsWith('s') && !attribute.NounName.EndsWith("Status", StringComparison.Ordinal));
+        Assert.Matches("([^s]|Status|Access)$", attribute.NounName);
         Assert.Equal($"{attribute.VerbName}{attribute.NounName}Command", type.Name);
         Assert.True(type.IsSealed);
     }

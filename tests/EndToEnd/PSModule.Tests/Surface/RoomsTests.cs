@@ -8,7 +8,7 @@ namespace PSModule.Tests.Surface;
 
 public sealed partial class RoomsTests
 {
-    private static readonly string[] Rooms = ["Errors", "Client", "Model", "Local", "Remote", "Provider", "Commands"];
+    private static readonly string[] Rooms = ["Errors", "Client", "Access", "Model", "Local", "Remote", "Provider", "Commands"];
 
     private static readonly string Root = Commands.Source("PSModule");
 

@@ -129,6 +129,11 @@ public sealed partial class Sandbox : IAsyncLifetime, IDisposable
                 : new KvService("x", "program", "settings");
         }
 
+        if (type == typeof(KvPermission))
+        {
+            return new KvPermission("x", new() { Key = [.. "x"u8] });
+        }
+
         return _shell.Run(type.Name switch
         {
             "String" or "PSObject" or "Object" => parameter.Name switch

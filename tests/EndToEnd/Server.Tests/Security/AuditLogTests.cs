@@ -107,7 +107,8 @@ public sealed class AuditLogTests : IDisposable
         {
             var lines = await LinesAsync(line => Is(line, "rpc", "etcdserverpb.Watch/Watch"));
             Assert.Equal(
-                ["""KV/Range {"key":"a","range_end":"b","read_revision":1} OK""", """Watch/Watch {"key":"w"} OK"""],
+                ["""KV/Range {"key":"a","range_end":"b","read_revision":1} OK""",
+                    """Watch/Watch {"key":"w"} OK"""],
                 lines.Select(Show));
 
             // A graceful shutdown writes the queued lines. The watcher may reconnect before the port is closed, which adds
@@ -288,7 +289,8 @@ public sealed class AuditLogTests : IDisposable
             async () =>
             {
                 var texts = await System.IO.File.ReadAllLinesAsync(Path.Combine(_directory, name));
-                lines = [.. texts.Select(line => JsonNode.Parse(line)!.AsObject()).Where(line => line["log"] is null)];
+                lines = [.. texts.Select(line => JsonNode.Parse(line)!.AsObject())
+                    .Where(line => line["log"] is null)];
                 return lines.Length > 0 && isLast(lines[^1]);
             },
             "the last call has its line");

@@ -61,7 +61,8 @@ public sealed class CallSubjectTests
         var txn = new TxnRequest { Success = { new RequestOp { RequestTxn = inner } }, Failure = { new RequestOp { RequestTxn = inner } } };
         var subject = JsonNode.Parse(Describe(txn))!;
         Assert.Equal((100, 60), (subject["operations"]!.AsArray().Count, (int)subject["operations_left_out"]!));
-        Assert.Equal(("20", "79\0"), ((string?)subject["left_out"]!["key"], (string?)subject["left_out"]!["range_end"]));
+        Assert.Equal(("20", "79\0"),
+            ((string?)subject["left_out"]!["key"], (string?)subject["left_out"]!["range_end"]));
     }
 
     [Fact]

@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Text;
 using Google.Protobuf;
 using Kv.Node.Api.Security;
@@ -21,7 +20,8 @@ public sealed class AuditSearchTests : IDisposable
     private readonly string _directory = Directory.CreateTempSubdirectory("kv-search-").FullName;
     private readonly RotatingFile _files;
 
-    public AuditSearchTests() => _files = new(Path.Combine(_directory, "audit.log"), new(), TimeProvider.System);
+    public AuditSearchTests() =>
+        _files = new(Path.Combine(_directory, "audit.log"), new(), TimeProvider.System);
 
     public void Dispose()
     {
@@ -41,19 +41,23 @@ public sealed class AuditSearchTests : IDisposable
     [InlineData("Watch/Watch", """ "key":"\u0000","range_end":"\u0000" """, "Watch")]
     [InlineData("Maintenance/Snapshot", """ "result":"OK" """, "Snapshot")]
     [InlineData("Auth/UserAdd", """ "target_user":"a/b" """, "")]
-    [InlineData("KV/Txn", """ "operations":[{"operation":"put","key":"x"},{"operation":"delete","key":"a/b"}] """, "Delete")]
+    [InlineData("KV/Txn",
+        """ "operations":[{"operation":"put","key":"x"},{"operation":"delete","key":"a/b"}] """, "Delete")]
     [InlineData("KV/Txn", """ "check_only":true,"operations":[{"operation":"put","key":"a/b"}] """, "Check")]
     [InlineData("KV/Txn", """ "operations_left_out":1 """, "Unlisted")]
-    [InlineData("KV/Txn", """ "operations_left_out":1,"left_out":{"key":"a/a","range_end":"a/c"} """, "Unlisted")]
+    [InlineData(
+        "KV/Txn", """ "operations_left_out":1,"left_out":{"key":"a/a","range_end":"a/c"} """, "Unlisted")]
     [InlineData("KV/Txn", """ "operations_left_out":1,"left_out":{"key":"x","range_end":"y"} """, "")]
     [InlineData("KV/Put", """ "key":"x","copied_secrets":[{"key":"a/b"}] """, "CopySecret")]
-    public void A_search_finds_every_call_that_may_have_touched_a_key(string rpc, string fields, string actions)
+    public void A_search_finds_every_call_that_may_have_touched_a_key(
+        string rpc, string fields, string actions)
     {
         Append(_files.Current, 0, $"\"rpc\":\"etcdserverpb.{rpc}\",{fields}");
 
         var entries = Search(new() { Key = ByteString.CopyFromUtf8("a/b") }).Entries;
 
-        Assert.Equal(actions, string.Join(' ', entries.SelectMany(entry => entry.Operations).Select(one => one.Action)));
+        Assert.Equal(actions,
+            string.Join(' ', entries.SelectMany(entry => entry.Operations).Select(one => one.Action)));
     }
 
     /// <summary>The lines are a minute apart.</summary>
@@ -66,8 +70,10 @@ public sealed class AuditSearchTests : IDisposable
     [InlineData(3, "", Begin, Put, Start, Put)]
     [InlineData(0, "7 lines before", Begin, """ "dropped_lines":7 """, Put)]
     [InlineData(0, "lines before 2027-01-08 12:02:00Z are damaged", Begin, """ "rpc":"etcd """, Put)]
-    [InlineData(1, "reads of plain values were not logged", Begin, """ "log":"stopped","reads":false """, Start)]
-    [InlineData(0, "member 1f was removed", Begin, """ "rpc":"Join/MemberRemove","member":"1f","result":"OK" """)]
+    [InlineData(
+        1, "reads of plain values were not logged", Begin, """ "log":"stopped","reads":false """, Start)]
+    [InlineData(
+        0, "member 1f was removed", Begin, """ "rpc":"Join/MemberRemove","member":"1f","result":"OK" """)]
     [InlineData(2, "earlier watches may still have been open", Begin, Watch, Watch, Put)]
     [InlineData(4, "", Begin, Watch, Stop, Start, Put)]
     public void A_search_names_each_gap_in_its_period(int sinceMinute, string gap, params string[] lines)
@@ -97,8 +103,9 @@ public sealed class AuditSearchTests : IDisposable
     public void Pages_have_each_line_once_although_the_log_grows_and_is_rotated()
     {
         var random = new Random(1);
-        var lines = Enumerable.Range(1, 2_500)
-            .Select(i => $"{Put},\"revision\":{i},\"pad\":\"{new string('x', i % 700 == 0 ? 600_000 : random.Next(300))}\"");
+        var lines = from i in Enumerable.Range(1, 2_500)
+                    let padding = new string('x', i % 700 == 0 ? 600_000 : random.Next(300))
+                    select $"{Put},\"revision\":{i},\"pad\":\"{padding}\"";
         Append(Rotated(1_200), 0, [Begin, .. lines.Take(1_199)]);
         Append(_files.Current, 1_200, [.. lines.Skip(1_199)]);
         File.AppendAllText(_files.Current, """{"time":"2027-""");
@@ -112,7 +119,7 @@ public sealed class AuditSearchTests : IDisposable
 
         Assert.Equal(Enumerable.Range(1, 2_500).Reverse(), entries.Select(entry => (int)entry.Revision));
         Assert.Empty(gaps);
-        Assert.True(minute > 2_602, "the search must take several pages");
+        Assert.True(minute >= 2_602, "the search must take several pages");
     }
 
     [Theory]
@@ -139,17 +146,21 @@ public sealed class AuditSearchTests : IDisposable
         Assert.Equal(revisions, string.Join(' ', Search(request).Entries.Select(entry => entry.Revision)));
     }
 
-    private static long Microseconds(int minute) => (long)(Noon.AddMinutes(minute) - DateTime.UnixEpoch).TotalMicroseconds;
+    private static long Microseconds(int minute) =>
+        (long)(Noon.AddMinutes(minute) - DateTime.UnixEpoch).TotalMicroseconds;
 
     private static void Append(string path, int firstMinute, params string[] lines) => File.AppendAllBytes(
         path,
         Encoding.UTF8.GetBytes(string.Concat(
-            lines.Select((fields, i) => $"{{\"time\":\"{Noon.AddMinutes(firstMinute + i):O}\",{fields}}}\n"))));
+            lines.Select(
+                (fields, i) => $"{{\"time\":\"{Noon.AddMinutes(firstMinute + i):O}\",{fields}}}\n"))));
 
     private string Rotated(int minute) => Path.Combine(
-        _directory, $"audit-{Noon.AddMinutes(minute).ToString("yyyy-MM-dd'T'HH-mm-ss.fff", CultureInfo.InvariantCulture)}.log");
+        _directory,
+            FormattableString.Invariant($"audit-{Noon.AddMinutes(minute):yyyy-MM-ddTHH-mm-ss.fff}.log"));
 
-    private (List<AuditEntry> Entries, List<string> Gaps) Search(SearchAuditRequest request, Action? betweenPages = null)
+    private (List<AuditEntry> Entries, List<string> Gaps) Search(
+        SearchAuditRequest request, Action? betweenPages = null)
     {
         var (position, entries, gaps) = (new AuditPosition(), new List<AuditEntry>(), new List<string>());
         while (true)

@@ -1,6 +1,7 @@
+using Kv.PowerShell.Access;
 using Kv.PowerShell.Local;
 
-namespace Kv.PowerShell.Access;
+namespace Kv.PowerShell.Commands;
 
 /// <summary>Writes the file that <see cref="AccessFileReader"/> reads.</summary>
 internal static class AccessFileWriter
@@ -17,7 +18,8 @@ internal static class AccessFileWriter
     private static List<(string, object)> Of(RolePermissions permissions) =>
     [
         .. from rights in Sections
-           let ranges = permissions.Where(one => one.Value == rights).Select(static one => Of(one.Key)).ToList()
+           let ranges =
+               permissions.Where(one => one.Value == rights).Select(static one => Of(one.Key)).ToList()
            where ranges.Count > 0
            select (rights.ToString().ToLowerInvariant(), (object)ranges),
     ];

@@ -1,9 +1,9 @@
-using Kv.PowerShell.Commands;
+using Kv.PowerShell.Access;
 using Kv.PowerShell.Errors;
 using Kv.PowerShell.Local;
 using Kv.PowerShell.Model;
 
-namespace Kv.PowerShell.Access;
+namespace Kv.PowerShell.Commands;
 
 /// <summary>Reads the roles and users of a YAML file, and collects all of its errors.</summary>
 /// <param name="current">The cluster's roles and users, whose names are valid as they are.</param>
@@ -15,7 +15,8 @@ internal sealed class AccessFileReader(AccessPolicy current, bool deletes)
     private readonly AccessPolicy _policy = new();
     private readonly List<(int Line, string Text)> _errors = [];
 
-    /// <exception cref="KvValueException">The file is invalid. The message has the line of each error.</exception>
+    /// <exception cref="KvValueException">The file is invalid. The message has the line of each
+    /// error.</exception>
     public AccessPolicy Read(string path)
     {
         var root = Parse(path);
@@ -47,7 +48,8 @@ internal sealed class AccessFileReader(AccessPolicy current, bool deletes)
         var (open, limits) = (new List<Entry> { new("", EntryKind.Map, null, 1) }, new FileLimits("\0"));
         try
         {
-            FormatLibrary.Read(KvFileFormat.Yaml, KeyFile.ReadText(path, KvFileFormat.Yaml), Add, static _ => { });
+            FormatLibrary.Read(
+                KvFileFormat.Yaml, KeyFile.ReadText(path, KvFileFormat.Yaml), Add, static _ => { });
         }
         catch (InvalidDataException damage)
         {
@@ -96,7 +98,8 @@ internal sealed class AccessFileReader(AccessPolicy current, bool deletes)
 
         if (role.Name == AccessPolicy.Root)
         {
-            Require(permissions.Count == 0, role, "the role root always has all permissions, so omit it here");
+            Require(
+                permissions.Count == 0, role, "the role root always has all permissions, so omit it here");
             return;
         }
 
@@ -110,7 +113,8 @@ internal sealed class AccessFileReader(AccessPolicy current, bool deletes)
         List<string> roles = [];
         foreach (var item in Items(user))
         {
-            if (Require(item.Value is not null, item, $"the user '{user.Name}' needs a list of roles, such as [reader]"))
+            if (Require(item.Value is not null, item,
+                $"the user '{user.Name}' needs a list of roles, such as [reader]"))
             {
                 var role = KvText.Decode(item.Value!);
                 var exists = role == AccessPolicy.Root
@@ -189,7 +193,8 @@ internal sealed class AccessFileReader(AccessPolicy current, bool deletes)
         }
 
         return Named(map).FindAll(field =>
-            Require(names.Contains(field.Name), field, $"{owner} has '{field.Name}:', but can only have {expected}"));
+            Require(names.Contains(field.Name), field,
+                $"{owner} has '{field.Name}:', but can only have {expected}"));
     }
 
     /// <summary>Returns the entries of a map, each name once.</summary>
@@ -202,7 +207,8 @@ internal sealed class AccessFileReader(AccessPolicy current, bool deletes)
         }
 
         HashSet<string> names = [];
-        return map.Children.FindAll(entry => Require(names.Add(entry.Name), entry, $"'{entry.Name}' is listed twice"));
+        return map.Children.FindAll(
+            entry => Require(names.Add(entry.Name), entry, $"'{entry.Name}' is listed twice"));
     }
 
     private void RequireName(Entry entry, bool exists)
