@@ -36,8 +36,8 @@ live() { [ -z "$root" ]; }
 replace() { sync "$1.new"; mv "$1.new" "$1"; sync "${1%/*}"; }
 
 # SELinux gives files below a folder bin the type bin_t. With lib_t, the service would stay in systemd's domain init_t, which may not
-# connect to other members. Releases up to 0.6.0 used the folder in lib.
-library=/usr/local/bin/kvnode.d earlier_library=/usr/local/lib/kvnode
+# connect to other members.
+library=/usr/local/bin/kvnode.d
 program=/usr/local/bin/kvnode client=/usr/local/bin/kvctl etcdctl=/usr/local/bin/etcdctl
 unit=/etc/systemd/system/kvnode.service
 data_access=$unit.d/kvnode-data-dir.conf
@@ -45,7 +45,7 @@ settings=/etc/kvnode/kvnode.yaml installed_key=/etc/kvnode/kv.key installed_ca=/
 
 if [ $uninstall = yes ]; then
   if live && [ -e $unit ]; then systemctl disable --now kvnode.service; fi
-  rm -rf "$root${library:?}" "$root${earlier_library:?}" "$root$program" "$root$client" "$root$unit" "$root$data_access"
+  rm -rf "$root${library:?}" "$root$program" "$root$client" "$root$unit" "$root$data_access"
   if [ "$(readlink "$root$etcdctl")" = kvctl ]; then rm "$root$etcdctl"; fi
   if live; then systemctl daemon-reload; fi
   echo "kvnode is uninstalled; $settings and $state are kept"
@@ -189,7 +189,5 @@ if live; then
   systemctl daemon-reload
   systemctl enable kvnode.service
 fi
-# Only now has systemd stopped using the earlier path.
-rm -rf "$root${earlier_library:?}"
 if live && [ $start = yes ]; then systemctl restart kvnode.service; fi
 echo "installed $program, $unit and $settings${root:+ in $root}"

@@ -37,12 +37,6 @@ internal static class KerberosLogin
         {
             throw identity.NoTicket(address, KerberosAdvice.NoServiceTicket(host), problem);
         }
-        catch (KvException refusal) when (refusal.Code == KvStatusCode.Unimplemented)
-        {
-            var message = $"{address} is too old: {KerberosAdvice.OldServer}";
-            throw new AttemptException(
-                AttemptFault.BadCredentials, RpcCode.Unauthenticated, address, message, refusal);
-        }
     }
 
     /// <summary>Without a ticket, the library returns the member's request for one, or falls back to NTLM.

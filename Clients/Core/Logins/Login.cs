@@ -165,9 +165,9 @@ internal sealed class Login(ClusterClient client, Member member)
         }
         catch (AttemptException error) when (Options.Identity is not null && error.Has("invalid user ID"))
         {
-            var hint = Options.Identity.IsKerberos ? KerberosAdvice.OldServer : IdentitySource.Refused;
+            var message = $"{error.Detail} ({IdentitySource.Refused})";
             throw new AttemptException(
-                AttemptFault.BadCredentials, error.Code, member.Address, $"{error.Detail} ({hint})", error);
+                AttemptFault.BadCredentials, error.Code, member.Address, message, error);
         }
 
         return Remember(Options, attempt.Session with { Token = token });

@@ -9,9 +9,6 @@ internal static class KerberosAdvice
         "this process has no valid Kerberos ticket. Check with klist. On Linux, get a ticket with kinit; "
         + "on Windows, use a domain account";
 
-    /// <summary>The addition to the error of a server that took the ticket for a password.</summary>
-    public const string OldServer = "logins with a domain account need Kv 0.6.0 or later";
-
     public static string NoDomainController(string host) =>
         $"no domain controller has responded to the request for a Kerberos ticket for HTTP/{host}";
 

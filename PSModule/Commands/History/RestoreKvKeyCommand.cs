@@ -198,7 +198,7 @@ public sealed class RestoreKvKeyCommand : ChangeCommandBase
         }
         catch (KvException failure) when (From is null && Backups.Timeline.Length == 0)
         {
-            failure.Advice = "The members did not list the earlier backups, which needs Kv 0.6.0 or later. "
+            failure.Advice = "The members did not list the earlier backups. "
                 + "For a state before a restore or repair, specify its backup with -From.";
             throw;
         }

@@ -39,14 +39,11 @@ public sealed class GetKvBackupCommand : KvClusterCommandBase
 
     private void WritePeriods()
     {
-        if (ClusterBackups.List(this) is not { Length: > 0 } timeline)
+        var timeline = ClusterBackups.List(this) ?? [];
+        if (timeline.Length == 0)
         {
-            // The status fails with its own reason if the cluster makes no backups.
-            var destination = Send((client, call) => client.BackupStatusAsync(call)).Destination;
-            throw new KvNotFoundException(
-                KvErrorId.BackupNotFound,
-                "The members cannot list their backups, which needs Kv 0.6.0 or later. On a member's "
-                + $"machine, run: kvnode backup list {(destination.Length > 0 ? destination : "DESTINATION")}");
+            // The cluster makes no backups, so the status fails, and its error has the reason.
+            _ = Send((client, call) => client.BackupStatusAsync(call));
         }
 
         foreach (var backup in timeline)

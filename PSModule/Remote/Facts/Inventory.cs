@@ -20,7 +20,6 @@ internal sealed record Inventory
 
     public InventoryClaim[]? Locks { get; init; }
 
-    /// <summary>Also null from kvnode before 0.7.0.</summary>
     public InventoryTask[]? Tasks { get; init; }
 
     /// <summary>Includes the removed members.</summary>

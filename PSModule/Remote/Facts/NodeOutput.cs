@@ -15,9 +15,6 @@ internal sealed record CheckReport
 {
     public Finding[] Checks { get; init; } = [];
 
-    /// <summary>Only Kv 0.6.0 reports these keys. Later releases fail the check.</summary>
-    public string[] UnknownKeys { get; init; } = [];
-
     public string? Backup { get; init; }
 
     /// <summary>Null if the settings are invalid.</summary>

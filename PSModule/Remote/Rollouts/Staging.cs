@@ -90,12 +90,6 @@ internal sealed class Staging(Fleet fleet, Func<ProgramSource> programs)
 
     private static IEnumerable<string> Problems(Installation next, CheckReport report)
     {
-        // A kvnode of the previous release only warns about a misspelled setting.
-        foreach (var key in report.UnknownKeys.Intersect(next.Changes))
-        {
-            yield return $"{next}: unrecognized key \"{key}\" in kvnode.yaml. Correct it with -Setting.";
-        }
-
         if (report.ClientPortUsesClusterKey == false)
         {
             yield return $"{next}: with the TLS settings in its kvnode.yaml, the member would refuse the "

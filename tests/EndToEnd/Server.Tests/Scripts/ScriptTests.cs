@@ -71,14 +71,11 @@ public sealed class ScriptTests
 
     /// <summary>SELinux's policies give the type bin_t to everything below /usr/local/bin.</summary>
     [Fact]
-    public Task An_earlier_installation_moves_to_a_folder_from_which_SELinux_starts_services() => RunAsync("""
-        mkdir -p /usr/local/lib/kvnode
-        ln -sfn ../lib/kvnode/kvnode /usr/local/bin/kvnode
+    public Task The_program_is_in_a_folder_from_which_SELinux_starts_services() => RunAsync("""
         scripts/install-service.sh
         program=$(sed -n 's/^ExecStart=\([^ ]*\).*/\1/p' /etc/systemd/system/kvnode.service)
         readlink -f "$program" | grep ^/usr/local/bin/
         test /usr/local/bin/kvnode -ef "$program"
-        test ! -e /usr/local/lib/kvnode
         kvctl put greeting hello
         """);
 
