@@ -65,15 +65,8 @@ $services = 'HKLM:\SYSTEM\CurrentControlSet\Services'
 # The first service uses the folder kvnode, whatever its name, and keeps it when it is reinstalled.
 function Get-FolderName {
     $first = Join-Path $env:ProgramData 'kvnode'
-    $owners = @(
-        if (Test-Path -LiteralPath "$first/service-name") { [System.IO.File]::ReadAllText("$first/service-name") }
-        else {
-            # Earlier releases did not record the name.
-            $pattern = [regex]::Escape((Join-Path $first 'kvnode.yaml'))
-            Get-ChildItem $services -ErrorAction SilentlyContinue | Where-Object { $_.GetValue('ImagePath') -match $pattern } | ForEach-Object { $_.PSChildName }
-        }
-    )
-    if ($owners -contains $Name -or -not ($owners -or (Test-Path -LiteralPath "$first-$Name"))) { 'kvnode' } else { "kvnode-$Name" }
+    $owner = if (Test-Path -LiteralPath "$first/service-name") { [System.IO.File]::ReadAllText("$first/service-name") }
+    if ($owner -eq $Name -or -not ($owner -or (Test-Path -LiteralPath "$first-$Name"))) { 'kvnode' } else { "kvnode-$Name" }
 }
 
 $folderName = Get-FolderName
@@ -253,7 +246,7 @@ if ($Join) { Set-Setting join ($Join -join ',') }
 if ($ClusterKeyFile) {
     foreach ($file in $keyFiles.Keys) { [System.IO.File]::WriteAllBytes("$data/$file", $keyFiles[$file]) }
     Set-Setting cluster-key-file kv.key
-    # An existing member may have its data in the default folder, which earlier releases put in System32.
+    # An existing member may have its data in the default folder. With data in System32, kvnode refuses to start.
     if (-not (Get-DataDirectory) -and -not (Test-Path "$data/*.kv", "$env:SystemRoot/System32/*.kv" | Where-Object { $_ })) { Set-Setting data-dir data }
 }
 $launcher = Get-Launcher $program

@@ -22,7 +22,7 @@ internal static class ServiceSettings
         var loaded = OptionsLoader.Load(arguments);
         var options = loaded.Options;
 
-        // Services of earlier releases must find their files, and not start over without data.
+        // A service that has kept its files in System32 must not start over without data.
         string[] paths =
         [
             DataDirectory.Snapshots(options), DataDirectory.Log(options), options.ClientTls.CertFile, options.PeerTls.CertFile,
@@ -30,9 +30,8 @@ internal static class ServiceSettings
         ];
         if (paths.FirstOrDefault(path => path.Length > 0 && !Path.Exists(path) && Path.Exists(Path.GetFullPath(path, system))) is { } found)
         {
-            Environment.CurrentDirectory = system;
-            var warning = $"relative paths refer to {system}, because it contains {found}; stop the service and move its files to {home}";
-            loaded = loaded with { Warnings = [.. loaded.Warnings, warning] };
+            throw new OptionsException(
+                $"{found} is in {system}, but relative paths refer to {home}; move the service's files there");
         }
 
         if (!options.LogOutputs.Any(NodeOptions.IsLogFile) && IsWritable(log))

@@ -74,15 +74,16 @@ Describe 'The Windows service' -Tag Administrator {
         Wait-Spec { (Get-WinEvent -ProviderName kvnode -MaxEvents 10 -ErrorAction Ignore).Message -match "$first/missing.log" }
     }
 
-    It 'keeps the folders of an earlier release in an update, including data in System32' {
+    It 'does not start over while its data is in System32, and keeps its folders in an update' {
         Reset-Service
-        Remove-Item "$folder\service-name"
         Move-Item "$folder\$first.kv" $system
         $null = icacls.exe "$system\$first.kv" /grant "NT SERVICE\${first}:(OI)(CI)M"
+        { Start-Service $first } | Should -Throw
+        "$folder\$first.kv" | Should -Not -Exist
+        Move-Item "$system\$first.kv" $folder
         (Install-KvService -Name $first -PassThru).ConfigurationPath | Should -Be $service.ConfigurationPath
         Connect-Service
         (Get-KvKey owner).Value | Should -Be first
-        "$folder\$first.kv" | Should -Not -Exist
     }
 
     It 'stops when the node cannot open its data' {
