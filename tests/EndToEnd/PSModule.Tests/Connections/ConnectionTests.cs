@@ -39,6 +39,7 @@ public sealed class ConnectionTests(NodeFixture node)
     [InlineData("ftp://127.0.0.1:1")]
     [InlineData("http://")]
     [InlineData("127.0.0.1:99999")]
+    [InlineData("127.0.0.1:0")]
     [InlineData("http://127.0.0.1:2379/path")]
     public void What_is_no_endpoint_is_refused(string text) =>
         Assert.Equal(KvErrorId.EndpointInvalid, Assert.Throws<KvConnectionException>(() => KvEndpoint.Parse(text)).ErrorId);
