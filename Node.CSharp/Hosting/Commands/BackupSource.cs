@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Kv.Client.Core;
+using Kv.Common.Recovery;
 using Kv.Core.Apply;
 using Kv.Node.Engine.Joining;
 using Kv.Node.Options;

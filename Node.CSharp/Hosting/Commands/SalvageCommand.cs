@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
+using Kv.Common.Recovery;
 using Kv.Core.Apply;
 using Kv.Core.Rules;
 using Kv.Node.Options;

@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
+using Kv.Common.Recovery;
 using Kv.PowerShell.Errors;
 using Kv.PowerShell.Local;
 
@@ -10,18 +11,11 @@ namespace Kv.PowerShell.Remote;
 /// and a repair takes the newest one.</summary>
 internal static class RecoveryPlan
 {
-    /// <summary>More than a cluster writes between its inspection and its stop.</summary>
-    public const long BumpDefault = 1_000_000_000;
+    /// <summary>Stands for the rule of <see cref="RevisionBump"/>.</summary>
+    public const long BumpDefault = RevisionBump.Fixed;
 
     /// <summary>A node must still be able to start a log segment and write a snapshot.</summary>
     private const long SpareBytes = 256 * Require.Mebibyte;
-
-    /// <summary>One second, in revisions.</summary>
-    private const long LeadMin = 1_000_000;
-
-    private const long TicksPerMicrosecond = 10;
-
-    private static readonly DateTime RevisionEpoch = new(2026, 1, 1, 0, 0, 0, DateTimeKind.Utc);
 
     public static Plan Restore(ClusterFacts facts, RecoveryRequest request)
     {
@@ -259,14 +253,8 @@ internal static class RecoveryPlan
         }
     }
 
-    /// <summary>No machine may remember how far an earlier restore has raised the revision, but the clock
-    /// does: it counts microseconds, which no cluster outruns. So the default exceeds it only if it is
-    /// behind.</summary>
-    private static long FirstRevision(ClusterFacts facts, RecoveryRequest request, long highest)
-    {
-        var clock = (facts.Time - RevisionEpoch).Ticks / TicksPerMicrosecond;
-        return request.Bump == BumpDefault && clock > highest + LeadMin ? clock : highest + request.Bump;
-    }
+    private static long FirstRevision(ClusterFacts facts, RecoveryRequest request, long highest) =>
+        highest + (request.Bump == BumpDefault ? RevisionBump.Of(highest, facts.Time) : request.Bump);
 
     /// <summary>Returns a machine that can prepare the new backup, or null. Next to a share that is not
     /// mounted, it would be on a local disk.</summary>
@@ -305,7 +293,7 @@ internal static class RecoveryPlan
             {
                 0 => "no known write",
                 1 => "one later revision",
-                < LeadMin and var count => $"{count} later revisions",
+                < RevisionBump.LeadMin and var count => $"{count} later revisions",
                 _ => "all later writes",
             };
             return $"{Name}: it has revision {revision}{time}, and lacks {loss}."

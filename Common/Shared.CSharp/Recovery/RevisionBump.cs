@@ -1,4 +1,5 @@
-namespace Kv.Node.Storage;
+// The PowerShell module also compiles this file, so it is limited to .NET Standard 2.0.
+namespace Kv.Common.Recovery;
 
 /// <summary>The default by which a recovery raises the revision, so that no revision or fencing token
 /// repeats.</summary>
@@ -11,17 +12,17 @@ internal static class RevisionBump
     public static readonly TimeSpan TimeTolerance = TimeSpan.FromDays(1);
 
     /// <summary>One second, in revisions.</summary>
-    private const long LeadMin = 1_000_000;
+    public const long LeadMin = 1_000_000;
 
-    /// <summary>The same as in Restore-KvCluster, so that both kinds of restore can follow each
-    /// other.</summary>
+    private const long TicksPerMicrosecond = 10;
+
     private static readonly DateTimeOffset Epoch = new(2026, 1, 1, 0, 0, 0, TimeSpan.Zero);
 
     /// <summary>A snapshot does not show how far an earlier restore has raised the revision, but the clock
     /// does: it counts microseconds, which no cluster outruns.</summary>
     public static long Of(long saved, DateTimeOffset time)
     {
-        var lead = (time - Epoch).Ticks / TimeSpan.TicksPerMicrosecond - saved;
+        var lead = (time - Epoch).Ticks / TicksPerMicrosecond - saved;
         return lead > LeadMin ? lead : Fixed;
     }
 }
