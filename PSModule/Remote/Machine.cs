@@ -3,6 +3,7 @@ using System.Collections;
 using System.IO;
 using System.Linq;
 using System.Threading.Tasks;
+using Kv.Common.Recovery;
 using Kv.PowerShell.Local;
 using static System.FormattableString;
 

@@ -29,7 +29,7 @@ internal sealed class InventoryEndpoint(ReplicatedStore store, RpcGate gate)
                 origin, AccessRule.Root, _ => new ValueTask<StoreState>(store.State), token);
 
             // With many leases, the search takes too long for a thread that serves connections.
-            var inventory = await Task.Run(() => Inventory.OfAsync(state, store.Values, token), token);
+            var inventory = await Task.Run(() => StateInventory.OfAsync(state, store.Values, token), token);
             context.Response.Headers.CacheControl = "no-store";
             await TextResponses.JsonAsync(
                 context.Response, JsonSerializer.Serialize(inventory, InventoryJson.Default.Inventory));

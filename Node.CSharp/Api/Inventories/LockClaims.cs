@@ -1,5 +1,6 @@
 using System.Globalization;
 using Google.Protobuf;
+using Kv.Common.Recovery;
 using Kv.Core.Mvcc;
 using Kv.Node.Api.Lease;
 
@@ -49,7 +50,7 @@ internal sealed class LockClaims
 
     /// <summary>A restore recreates a lease that a snapshot lacks, with the maximum TTL.</summary>
     private static InventoryClaim Describe(LockEntry claim, bool isHolder, Core.Apply.Lease? lease) => new(
-        Inventory.Fingerprint(claim.Key),
+        StateInventory.Fingerprint(claim.Key),
         [.. claim.Name.Take(LengthMax)],
         string.Concat(claim.ToString().EnumerateRunes().Take(LengthMax)),
         isHolder,

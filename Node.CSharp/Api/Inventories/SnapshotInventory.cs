@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Text;
 using System.Text.Json;
 using Google.Protobuf;
+using Kv.Common.Recovery;
 using Kv.Core.Apply;
 using Kv.Node.Platform;
 using Kv.Node.Storage;
@@ -45,7 +46,7 @@ internal sealed class SnapshotInventory
         // Only rows can make an import inconsistent, and this import has none.
         var state = found._state.Complete(0, [new Member(1, "", [], [], false)], [], 1, 1)!;
         var dataKeys = RestoreKeys.Missing(state, []);
-        return Inventory.Of(state, found._members, found._removed).Lacking(dataKeys) with
+        return StateInventory.Of(state, found._members, found._removed).Lacking(dataKeys) with
         {
             Index = found._index,
             Locks = found._claims.List(state.FindLease),

@@ -1,5 +1,6 @@
 using System.Text;
 using Kv.Client.Core;
+using Kv.Common.Recovery;
 using Kv.Core.Apply;
 using Kv.Core.Mvcc;
 using Kv.Node.Storage.Values;
@@ -66,7 +67,3 @@ internal sealed class TaskRecords
     /// <summary>Returns null if there are too many tasks.</summary>
     public InventoryTask[]? List() => _tasks.Count > CountMax ? null : [.. _tasks.Values];
 }
-
-/// <summary>A scheduled task with the last attempt at its latest occurrence.</summary>
-/// <param name="Occurrence">In milliseconds since 1970.</param>
-internal sealed record InventoryTask(string Name, long Occurrence, int Attempt, string Outcome);

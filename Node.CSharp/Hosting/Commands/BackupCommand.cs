@@ -128,7 +128,7 @@ internal static class BackupCommand
             BackupSource.Warn(DataKeyFile.Notice("the backup", names, DataKeyFile.CtlCommand));
         }
 
-        var inventory = await Inventory.OfAsync(state, ValueReader.Local, CancellationToken.None);
+        var inventory = await StateInventory.OfAsync(state, ValueReader.Local, CancellationToken.None);
         var report = new BackupReport(
             $"{state.ClusterId:x}", state.Revision, state.AppliedIndex, state.AppliedTerm,
             BackupNames.Text(restored.Second), state.SizeBytes)

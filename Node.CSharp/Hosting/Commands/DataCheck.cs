@@ -1,3 +1,4 @@
+using Kv.Common.Recovery;
 using Kv.Core.Apply;
 using Kv.Node.Api.Inventories;
 using Kv.Node.Engine.Startup;
@@ -71,7 +72,7 @@ internal sealed class DataCheck(NodeOptions options, CheckReport report)
             state = plan is StartPlan.Recover stored ? Replay(stored) : null;
             if (state is not null)
             {
-                var inventory = await Inventory.OfAsync(state, ValueReader.Local, token);
+                var inventory = await StateInventory.OfAsync(state, ValueReader.Local, token);
                 var missing = RestoreKeys.Missing(state, DataKeyFiles.ReadOwn(options));
                 report.Inventory = inventory.Lacking(missing);
             }
@@ -110,7 +111,9 @@ internal sealed class DataCheck(NodeOptions options, CheckReport report)
         report.ClusterId = PeerHeaders.Hex(log.Identity.ClusterId);
         report.MemberId = PeerHeaders.Hex(log.Identity.MemberId);
         (report.LastIndex, report.LastTerm, report.Revision) = (log.LastIndex, log.LastTerm, state?.Revision);
-        report.Members = state?.Members.Select(CheckedMember.Of).ToArray();
+        report.Members = state?.Members
+            .Select(one => new CheckedMember(PeerHeaders.Hex(one.Id), one.Name, one.PeerUrls, one.IsLearner))
+            .ToArray();
         var text = $"member {report.MemberId} of cluster {report.ClusterId}, "
             + $"log up to index {log.LastIndex} of term {log.LastTerm}";
         var grade = warnings.Length > 0 ? CheckGrade.Warning : CheckGrade.Ok;

@@ -1,4 +1,5 @@
 using System.Text;
+using Kv.Common.Recovery;
 using Kv.Node.Engine.EtcdInterop;
 using Kv.Node.Engine.Integrity;
 using Kv.Node.Engine.Requests;

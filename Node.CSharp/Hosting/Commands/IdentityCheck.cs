@@ -1,3 +1,4 @@
+using Kv.Common.Recovery;
 using Kv.Node.Api.Identity;
 using Kv.Node.Options;
 

@@ -3,6 +3,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
+using Kv.Common.Recovery;
 using Kv.Node.Diagnostics;
 using Kv.Node.Net;
 using Kv.Node.Options;

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Grpc.Core;
+using Kv.Common.Recovery;
 using Kv.Core.Apply;
 using Kv.Node.Engine.Membership;
 using Kv.Node.Engine.Replication;

@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
+using Kv.Common.Recovery;
 using Kv.PowerShell.Local;
 using static System.FormattableString;
 
@@ -147,7 +148,7 @@ internal sealed record DataFacts
 
     /// <summary>The hosts of the members in this state, spelled like <see cref="MachineFacts.Address"/>;
     /// empty if they are unknown.</summary>
-    public string[] MemberHosts { get => field ?? Inventory?.Hosts() ?? []; init; }
+    public string[] MemberHosts { get => field ?? NodeOutput.HostsOf(Inventory); init; }
 
     /// <summary>Why the data cannot be read; null if it can, or nobody has tried.</summary>
     public string? Problem { get; init; }

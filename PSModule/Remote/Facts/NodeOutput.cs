@@ -2,6 +2,7 @@ using System;
 using System.Globalization;
 using System.Linq;
 using System.Text.RegularExpressions;
+using Kv.Common.Recovery;
 using Kv.PowerShell.Client;
 using Kv.PowerShell.Client.Json;
 using Kv.PowerShell.Local;
@@ -9,39 +10,6 @@ using Newtonsoft.Json;
 using Newtonsoft.Json.Linq;
 
 namespace Kv.PowerShell.Remote;
-
-/// <summary>The output of kvnode check -w json.</summary>
-internal sealed record CheckReport
-{
-    public Finding[] Checks { get; init; } = [];
-
-    public string? Backup { get; init; }
-
-    /// <summary>Null if the settings are invalid.</summary>
-    public bool? ClientPortUsesClusterKey { get; init; }
-
-    public long? Revision { get; init; }
-
-    public ulong? LastTerm { get; init; }
-
-    public ulong? LastIndex { get; init; }
-
-    public Inventory? Inventory { get; init; }
-
-    public DataFacts ToData() => new()
-    {
-        Inventory = Inventory,
-        Revision = Revision,
-        LastTerm = LastTerm,
-        LastIndex = LastIndex,
-        Problem = Revision is null ? Checks.FirstOrDefault(check => check.Topic == "data")?.Text : null,
-    };
-}
-
-internal sealed record Finding(string Grade, string Topic, string What, string Text)
-{
-    public bool IsAboutIdentities => Topic is "identities" or "kerberos";
-}
 
 /// <summary>Reads the results of kvnode's commands.</summary>
 internal static class NodeOutput
@@ -84,6 +52,23 @@ internal static class NodeOutput
         [.. lines.Select(line => (string?)Json([line])["destination"]).OfType<string>()];
 
     public static CheckReport Check(string[] lines) => Json(lines).ToObject<CheckReport>()!;
+
+    public static DataFacts ToData(this CheckReport report) => new()
+    {
+        Inventory = report.Inventory,
+        Revision = report.Revision,
+        LastTerm = report.LastTerm,
+        LastIndex = report.LastIndex,
+        Problem = report.Revision is null ? report.Checks.Find(check => check.Topic == "data")?.Text : null,
+    };
+
+    /// <summary>Returns the members' hosts, spelled like <see cref="MachineFacts.Address"/>.</summary>
+    public static string[] HostsOf(Inventory? inventory) =>
+    [
+        .. (inventory?.PeerUrls ?? [])
+            .Select(text => Uri.TryCreate(text, UriKind.Absolute, out var url) ? new JoinHost(url) : null)
+            .OfType<JoinHost>().Select(host => host.ToString()).Distinct(),
+    ];
 
     public static DataFacts Backup(string[] lines) =>
         Json(lines).ToObject<DataFacts>()! with { Warnings = Warnings(lines) };

@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
+using Kv.Common.Recovery;
 using Kv.PowerShell.Client;
 using Kv.PowerShell.Errors;
 using Kv.PowerShell.Model;
@@ -118,7 +119,10 @@ internal static class InventoryChanges
             .Select(one => $"{one} for role '{one.Role}'");
 
         static IEnumerable<KvPermission> All(IEnumerable<InventoryRole> roles) =>
-            roles.SelectMany(role => role.Permissions.Select(one => new KvPermission(role.Name, one)));
+            from role in roles
+            from one in role.Permissions
+            select new KvPermission(
+                role.Name, new() { Type = one.PermType, Key = one.Key, RangeEnd = one.RangeEnd });
     }
 
     /// <summary>The longest claims come first, because they block other clients the longest.</summary>

@@ -1,4 +1,5 @@
 using System.Linq;
+using Kv.Common.Recovery;
 
 namespace Kv.PowerShell.Remote;
 

@@ -4,6 +4,7 @@ using System.IO;
 using System.Linq;
 using System.Text.RegularExpressions;
 using System.Threading.Tasks;
+using Kv.Common.Recovery;
 using Kv.PowerShell.Local;
 
 namespace Kv.PowerShell.Remote;
@@ -35,8 +36,8 @@ internal sealed class Staging(Fleet fleet, Func<ProgramSource> programs)
         foreach (var (next, report) in all.Zip(reports, (next, report) => (next, report)))
         {
             // A running member would notice a wrong file only at its next refresh.
-            foreach (
-                var check in report.Checks.Where(c => c is { Grade: "warning", IsAboutIdentities: true }))
+            var warnings = report.Checks.Where(check => check.Grade == CheckGrade.Warning);
+            foreach (var check in warnings.Where(IsAboutIdentities))
             {
                 fleet.Console.Warn($"{next}: {check.Text}");
             }
@@ -88,6 +89,8 @@ internal sealed class Staging(Fleet fleet, Func<ProgramSource> programs)
             .Aggregate(next.Settings, (settings, key) => settings.With(key, null));
     }
 
+    private static bool IsAboutIdentities(CheckResult check) => check.Topic is "identities" or "kerberos";
+
     private static IEnumerable<string> Problems(Installation next, CheckReport report)
     {
         if (report.ClientPortUsesClusterKey == false)
@@ -98,9 +101,10 @@ internal sealed class Staging(Fleet fleet, Func<ProgramSource> programs)
 
         // The check has an empty data directory, so it takes the machine for a new member.
         string[] expected = next.Machine.HasService ? ["initial", "listen"] : ["initial"];
-        foreach (var check in report.Checks.Where(c => c.Grade == "failed" && !expected.Contains(c.Topic)))
+        var failures = report.Checks.Where(check => check.Grade == CheckGrade.Failed);
+        foreach (var check in failures.Where(check => !expected.Contains(check.Topic)))
         {
-            var remedy = check.IsAboutIdentities
+            var remedy = IsAboutIdentities(check)
                 ? "Pass valid rules, and the files that they name, to Update-KvCluster -IdentityFile"
                 : "Correct it with -Setting";
             var text = check.Text.Replace("check.yaml", "kvnode.yaml").TrimEnd('.');

@@ -1,4 +1,5 @@
 using System.Text;
+using Kv.Common.Recovery;
 using Kv.PowerShell.Client.Json;
 
 namespace Deployment.Tests;
@@ -26,8 +27,8 @@ public sealed class InventoryChangesTests
 
         static string[] List(string text) => text.Split(',', StringSplitOptions.RemoveEmptyEntries);
 
-        static Permission Grant(string text) =>
-            new() { Type = text.Split('=')[0], Key = Encoding.UTF8.GetBytes(text.Split('=')[1]) };
+        static InventoryPermission Grant(string text) =>
+            new(text.Split('=')[0], Encoding.UTF8.GetBytes(text.Split('=')[1]), []);
     }
 
     [Theory]

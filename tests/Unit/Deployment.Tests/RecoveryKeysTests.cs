@@ -1,4 +1,5 @@
 using System.Text;
+using Kv.Common.Recovery;
 using static Deployment.Tests.Given;
 
 namespace Deployment.Tests;

@@ -1,5 +1,6 @@
 // Tries unusual values for every setting. The node must start, or explain in one line why not, and `kvnode check` must report the
 // same problem.
+using Kv.Common.Recovery;
 using Kv.Node.Hosting;
 using Kv.Node.Hosting.Commands;
 using Kv.Node.Options;

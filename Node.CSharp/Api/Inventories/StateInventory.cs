@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json.Serialization;
+using Kv.Common.Recovery;
 using Kv.Core.Apply;
 using Kv.Core.Auth;
 using Kv.Node.Peers;
@@ -9,39 +10,15 @@ using Kv.Node.Storage.Values;
 
 namespace Kv.Node.Api.Inventories;
 
-/// <summary>The users, roles, locks and members in a state, which Restore-KvCluster compares. The fields are
-/// described in docs/api.md. A list that would not fit into one message of PowerShell's remoting is null,
-/// because a comparison with a part of it would be wrong.</summary>
-internal sealed record Inventory
+/// <summary>Creates the <see cref="Inventory"/> of a state.</summary>
+internal static class StateInventory
 {
     /// <summary>In the units of <see cref="AuthState.Bytes"/>: about 6,000 users.</summary>
     public const long AuthBytesMax = 4 << 20;
 
-    public ulong Index { get; init; }
-
-    public bool AuthEnabled { get; init; }
-
-    public InventoryUser[]? Users { get; init; }
-
-    public InventoryRole[]? Roles { get; init; }
-
-    public InventoryClaim[]? Locks { get; init; }
-
-    public InventoryTask[]? Tasks { get; init; }
-
-    /// <summary>Includes the removed members. A snapshot has no cluster id, so these identify its
-    /// cluster.</summary>
-    public string[] MemberIds { get; init; } = [];
-
-    public string[] PeerUrls { get; init; } = [];
-
-    /// <summary>The data keys that a restore needs besides this source; null if there are none.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public string[]? MissingDataKeys { get; init; }
-
-    public Inventory Lacking(ulong[] dataKeys) => dataKeys is []
-        ? this
-        : this with { MissingDataKeys = Array.ConvertAll(dataKeys, DataKeyText.NameOf) };
+    public static Inventory Lacking(this Inventory inventory, ulong[] dataKeys) => dataKeys is []
+        ? inventory
+        : inventory with { MissingDataKeys = Array.ConvertAll(dataKeys, DataKeyText.NameOf) };
 
     public static async Task<Inventory> OfAsync(StoreState state, ValueReader values, CancellationToken token)
     {
@@ -102,19 +79,6 @@ internal sealed record Inventory
     private static InventoryPermission Describe(Permission permission) =>
         new(permission.Kind.ToString().ToUpperInvariant(), permission.Key, permission.RangeEnd);
 }
-
-internal sealed record InventoryUser(string Name, string? PasswordId, string[] Roles);
-
-internal sealed record InventoryRole(string Name, InventoryPermission[] Permissions);
-
-/// <summary>Has the names of etcd's JSON API.</summary>
-internal sealed record InventoryPermission(
-    string PermType, byte[] Key, [property: JsonPropertyName("range_end")] byte[] RangeEnd);
-
-/// <summary>A client that holds a lock or waits for it.</summary>
-/// <param name="Id">Identifies the client's key.</param>
-/// <param name="Ttl">The seconds that the lease lasts after a restore, unless it is renewed.</param>
-internal sealed record InventoryClaim(string Id, byte[] Name, string Client, bool IsHolder, long Ttl);
 
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase)]
 [JsonSerializable(typeof(Inventory))]
