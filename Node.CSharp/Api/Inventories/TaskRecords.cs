@@ -2,7 +2,6 @@ using System.Text;
 using Kv.Client.Core;
 using Kv.Common.Recovery;
 using Kv.Core.Apply;
-using Kv.Core.Mvcc;
 using Kv.Node.Storage.Values;
 
 namespace Kv.Node.Api.Inventories;
@@ -26,10 +25,10 @@ internal sealed class TaskRecords
     public static async Task<InventoryTask[]?> ListAsync(
         StoreState state, ValueReader values, CancellationToken token)
     {
-        const int KeysMax = TaskKeys.CountMax * CountMax;
-        var (_, reply) = state.Folder(new FolderRequest(Root, KeyBytes.PrefixEnd(Root)) { Limit = KeysMax });
+        var scan = new TaskScan(state, values);
+        scan.Add(Root, KeyBytes.PrefixEnd(Root));
         var records = new TaskRecords();
-        foreach (var row in reply.Items.Select(item => item.Row))
+        foreach (var row in scan.Names.SelectMany(keys => keys))
         {
             try
             {
@@ -46,7 +45,7 @@ internal sealed class TaskRecords
             }
         }
 
-        return reply.Next.IsEmpty ? records.List() : null;
+        return scan.IsWhole ? records.List() : null;
     }
 
     /// <summary>Records the latest value of a key for which <see cref="IsRecord"/> is true. A deletion has an
