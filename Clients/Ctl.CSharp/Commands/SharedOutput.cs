@@ -1,41 +1,28 @@
-using System.Runtime.InteropServices;
 using System.Runtime.Versioning;
+using Kv.Node.Platform;
 
 namespace Kv.Ctl.Commands;
 
 /// <summary>Sends the standard output of programs to the current standard error. If both streams lead to
 /// one log, and only one of them passed through the tap, their lines would arrive out of order.</summary>
 [SupportedOSPlatform("linux")]
-internal sealed partial class SharedOutput : IDisposable
+internal sealed class SharedOutput : IDisposable
 {
-    private const int Output = 1;
-    private const int Error = 2;
-    private const int DuplicateWithoutInheritance = 1030;
+    private readonly int _saved = Descriptors.Save(Descriptors.Output);
 
-    private readonly int _saved = Control(Output, DuplicateWithoutInheritance, Error + 1);
-
-    public SharedOutput() => _ = Duplicate(Error, Output);
+    public SharedOutput() => Descriptors.Redirect(Descriptors.Output, Descriptors.Error);
 
     /// <summary>Whether both streams lead to the same file, pipe or socket. A terminal does not count,
     /// because programs behave differently without one.</summary>
     public static bool IsOneLog => Console.IsOutputRedirected
-        && TargetOf(Output) is not (null or "/dev/null") and var target
-        && target == TargetOf(Error);
+        && TargetOf(Descriptors.Output) is not (null or "/dev/null") and var target
+        && target == TargetOf(Descriptors.Error);
 
     public void Dispose()
     {
-        _ = Duplicate(_saved, Output);
-        _ = Close(_saved);
+        Descriptors.Redirect(Descriptors.Output, _saved);
+        Descriptors.Release(_saved);
     }
 
     private static string? TargetOf(int descriptor) => new FileInfo($"/proc/self/fd/{descriptor}").LinkTarget;
-
-    [LibraryImport("libc", EntryPoint = "fcntl")]
-    private static partial int Control(int descriptor, int command, int argument);
-
-    [LibraryImport("libc", EntryPoint = "dup2")]
-    private static partial int Duplicate(int descriptor, int replaced);
-
-    [LibraryImport("libc", EntryPoint = "close")]
-    private static partial int Close(int descriptor);
 }

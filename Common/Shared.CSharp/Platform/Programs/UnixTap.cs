@@ -2,7 +2,6 @@
 using System.Diagnostics;
 using System.IO;
 using System.IO.Pipes;
-using System.Runtime.InteropServices;
 
 namespace Kv.Node.Platform;
 
@@ -10,8 +9,6 @@ namespace Kv.Node.Platform;
 /// program that outlives a killed runner gets SIGPIPE.</summary>
 internal sealed class UnixTap : ErrorTap
 {
-    private const int StandardError = 2;
-
     /// <summary>The empty line confirms that tee can run. Without SIGPIPE, tee continues when the copy has no
     /// reader.</summary>
     private const string Script = "trap '' HUP INT QUIT PIPE TERM; "
@@ -39,17 +36,12 @@ internal sealed class UnixTap : ErrorTap
 
     protected override Stream Outlet { get; }
 
-    protected override nint SaveStandardError()
-    {
-        // FIOCLEX keeps programs from inheriting the copy. Unlike fcntl, it needs no variable argument.
-        var saved = Duplicate(StandardError);
-        _ = Control(saved, RuntimeInformation.IsOSPlatform(OSPlatform.Linux) ? 0x5451u : 0x2000_6601u);
-        return saved;
-    }
+    protected override nint SaveStandardError() => Descriptors.Save(Descriptors.Error);
 
-    protected override void SetStandardError(nint target) => _ = Duplicate((int)target, StandardError);
+    protected override void SetStandardError(nint target) =>
+        Descriptors.Redirect(Descriptors.Error, (int)target);
 
-    protected override void ReleaseSaved(nint saved) => _ = Close((int)saved);
+    protected override void ReleaseSaved(nint saved) => Descriptors.Release((int)saved);
 
     protected override void CloseInlet() => _inlet.Dispose();
 
@@ -58,16 +50,4 @@ internal sealed class UnixTap : ErrorTap
         Outlet.Dispose();
         _tee.Dispose();
     }
-
-    [DllImport("libc", EntryPoint = "dup")]
-    private static extern int Duplicate(int descriptor);
-
-    [DllImport("libc", EntryPoint = "dup2")]
-    private static extern int Duplicate(int descriptor, int replaced);
-
-    [DllImport("libc", EntryPoint = "ioctl")]
-    private static extern int Control(int descriptor, nuint request);
-
-    [DllImport("libc", EntryPoint = "close")]
-    private static extern int Close(int descriptor);
 }
