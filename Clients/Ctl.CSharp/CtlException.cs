@@ -33,5 +33,6 @@ internal sealed class CtlException(ExitCode code, string message, Exception? cau
         }
     }
 
-    public static ExitCode CodeOf(KvException problem) => problem is CtlException own ? own.Code : ExitCode.Error;
+    public static ExitCode CodeOf(Exception problem) =>
+        problem is CtlException own ? own.Code : ExitCode.Error;
 }

@@ -3,7 +3,8 @@ using Kv.Client.Core.Messages;
 
 namespace Kv.Client.Core;
 
-/// <summary>Reports that this machine cannot start the work of a task, and that none of it has run.</summary>
+/// <summary>Reports that this machine cannot start the work of a task or the program of a lock, and that
+/// none of it has run.</summary>
 internal sealed class TaskNotStartedException(string message, Exception? cause = null)
     : Exception(message, cause);
 

@@ -39,7 +39,7 @@ internal static class Application
                 : RunCommandAsync(arguments));
             return (int)ExitCode.Success;
         }
-        catch (KvException problem)
+        catch (Exception problem) when (problem is KvException or TaskNotStartedException)
         {
             if (problem.Message.Length > 0)
             {

@@ -25,7 +25,7 @@ internal static partial class LockGuard
 
     /// <summary>Runs a program under a guard, and returns the program's exit code.</summary>
     /// <param name="grace">The time between SIGTERM and SIGKILL after a loss.</param>
-    /// <exception cref="ProgramNotStartedException">The program cannot be started.</exception>
+    /// <exception cref="TaskNotStartedException">The program cannot be started.</exception>
     public static async Task<int> RunAsync(
         string[] program, IReadOnlyDictionary<string, string> variables, TimeSpan grace,
         CancellationToken lost, CancellationToken stop)
@@ -54,7 +54,7 @@ internal static partial class LockGuard
         // The probes of the relay have started, so only the guard inherits this pipe.
         using var report = new AnonymousPipeServerStream(PipeDirection.In, HandleInheritability.Inheritable);
         using var reportEnd = report.ClientSafePipeHandle;
-        using var guard = ProgramNotStartedException.Wrap(() => Subprocess.Start(
+        using var guard = LockProgram.Starting(() => Subprocess.Start(
             [
                 .. OwnProgram(), Command, orders.GetClientHandleAsString(), report.GetClientHandleAsString(),
                 $"{grace.Ticks}", Subprocess.Find(program[0]), .. program[1..],
@@ -67,7 +67,7 @@ internal static partial class LockGuard
         using var reader = new StreamReader(report);
         var obstacle = await reader.ReadLineAsync(CancellationToken.None);
         var status = await guard.WaitForExitStatusAsync(CancellationToken.None);
-        return string.IsNullOrEmpty(obstacle) ? status : throw new ProgramNotStartedException(obstacle);
+        return string.IsNullOrEmpty(obstacle) ? status : throw new TaskNotStartedException(obstacle);
     }
 
     private static void Send(AnonymousPipeServerStream orders, Order order)

@@ -16,12 +16,12 @@ internal static class LockJob
 
     /// <summary>Returns the program's exit code.</summary>
     /// <param name="end">Kills the program and its descendants.</param>
-    /// <exception cref="ProgramNotStartedException">The program cannot be started.</exception>
+    /// <exception cref="TaskNotStartedException">The program cannot be started.</exception>
     public static async Task<int> RunAsync(
         string[] program, IReadOnlyDictionary<string, string> variables, CancellationToken end)
     {
         using var job = new JobObject();
-        using var process = ProgramNotStartedException.Wrap(() => Start(program, variables, job));
+        using var process = LockProgram.Starting(() => Start(program, variables, job));
         ProcessExitStatus status;
         using (end.Register(job.Kill))
         {

@@ -15,7 +15,7 @@ internal static class LockProgram
     /// <summary>Returns the program's exit code.</summary>
     /// <param name="lost">Ends the program and its descendants before the claim can expire.</param>
     /// <param name="stop">Also ends them, but on Linux they get the <see cref="CleanupTime"/>.</param>
-    /// <exception cref="ProgramNotStartedException">The program cannot be started.</exception>
+    /// <exception cref="TaskNotStartedException">The program cannot be started.</exception>
     public static async Task<int> RunAsync(
         string[] program, IReadOnlyDictionary<string, string> variables, Claim claim, CancellationToken lost,
         CancellationToken stop)
@@ -34,8 +34,21 @@ internal static class LockProgram
             return await LockJob.RunAsync(program, variables, end.Token);
         }
 
-        using var process =
-            ProgramNotStartedException.Wrap(() => Subprocess.Start(program, variables, hasInput: true));
+        using var process = Starting(() => Subprocess.Start(program, variables, hasInput: true));
         return await Subprocess.WaitAsync(process, end.Token);
+    }
+
+    /// <summary>Runs the steps up to the start of a program.</summary>
+    /// <exception cref="TaskNotStartedException">A step has failed, so nothing has run.</exception>
+    public static T Starting<T>(Func<T> start)
+    {
+        try
+        {
+            return start();
+        }
+        catch (CtlException problem)
+        {
+            throw new TaskNotStartedException(problem.Message, problem);
+        }
     }
 }

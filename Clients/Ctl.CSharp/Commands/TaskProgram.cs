@@ -8,22 +8,15 @@ internal static class TaskProgram
     public static async Task RunAsync(
         string[] program, string name, TaskTurn turn, CancellationToken ended)
     {
-        try
+        LockProgram.Starting(() => Subprocess.Require(program[0]));
+        var isOneLog = OperatingSystem.IsLinux() && SharedOutput.IsOneLog;
+        using var tap = ErrorTap.TryStart(turn.Output.Add);
+        using IDisposable? shared = OperatingSystem.IsLinux() && isOneLog ? new SharedOutput() : null;
+        var code = await LockProgram.RunAsync(
+            program, turn.VariablesOf(name), turn.Claim, turn.Claim.Keeper!.Ended, ended);
+        if (code != 0)
         {
-            ProgramNotStartedException.Wrap(() => Subprocess.Require(program[0]));
-            var isOneLog = OperatingSystem.IsLinux() && SharedOutput.IsOneLog;
-            using var tap = ErrorTap.TryStart(turn.Output.Add);
-            using IDisposable? shared = OperatingSystem.IsLinux() && isOneLog ? new SharedOutput() : null;
-            var code = await LockProgram.RunAsync(
-                program, turn.VariablesOf(name), turn.Claim, turn.Claim.Keeper!.Ended, ended);
-            if (code != 0)
-            {
-                throw new CtlException((ExitCode)code, $"exit status {code}");
-            }
-        }
-        catch (ProgramNotStartedException problem)
-        {
-            throw new TaskNotStartedException(problem.Message, problem);
+            throw new CtlException((ExitCode)code, $"exit status {code}");
         }
     }
 }
