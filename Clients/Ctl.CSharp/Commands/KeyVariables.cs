@@ -23,8 +23,7 @@ internal sealed class KeyVariables(ClusterClient client, string separator, bool 
     /// as.</summary>
     private readonly Dictionary<string, string> _settings = [];
 
-    /// <summary>The lists of the prefixes that are complete, each with the slash before its
-    /// numbers.</summary>
+    /// <summary>The lists of the prefixes that are complete, without their prefixes.</summary>
     private readonly HashSet<string> _lists = [];
 
     private long _revision;
@@ -53,24 +52,12 @@ internal sealed class KeyVariables(ClusterClient client, string separator, bool 
 
     private static string SettingOf(string name) => SettingName.Of(name, VariableNames.DefaultSeparator);
 
-    /// <summary>Returns each list that contains a key, with the number of the key's item.</summary>
-    private static IEnumerable<(string List, string Item)> ListsOf(string key)
-    {
-        var start = 0;
-        foreach (var part in key.Split('/'))
-        {
-            if (start > 0 && part.Length > 0 && part.All(char.IsAsciiDigit))
-            {
-                yield return (key[..start], part);
-            }
-
-            start += part.Length + 1;
-        }
-    }
+    /// <summary>As in files, a later list replaces the whole earlier list.</summary>
+    private bool IsInLaterList(string key) => ListNames.LevelsOf(key, "/").Any(
+        level => _lists.Contains(level.Section) && level.Name.Length > 0 && level.Name.All(char.IsAsciiDigit));
 
     private async Task AddFolderAsync(string prefix)
     {
-        HashSet<string> lists = [];
         var names = new VariableNames(separator, isUpperCase, SameVariable);
         Dictionary<string, string> settings = [];
         await foreach (var rows in ReadRowsAsync(KvText.Encode(prefix)))
@@ -81,10 +68,7 @@ internal sealed class KeyVariables(ClusterClient client, string separator, bool 
                 var key = KvText.Decode(row.Key);
                 var name = names.Add(key, prefix);
                 settings[SettingOf(name)] = key;
-                // As in files, a later list replaces the whole earlier list.
-                var around = ListsOf(key[prefix.Length..]).ToList();
-                lists.UnionWith(around.Where(one => one.Item == "0").Select(one => one.List));
-                if (!_values.ContainsKey(name) && !around.Exists(one => _lists.Contains(one.List)))
+                if (!_values.ContainsKey(name) && !IsInLaterList(key[prefix.Length..]))
                 {
                     RequireOneSpelling(name, key);
                     added.Add((name, row));
@@ -99,7 +83,7 @@ internal sealed class KeyVariables(ClusterClient client, string separator, bool 
             throw new InvalidDataException($"there are no keys below {prefix}");
         }
 
-        _lists.UnionWith(lists);
+        _lists.UnionWith(ListNames.Find(settings.Values.Select(key => key[prefix.Length..]), "/"));
         foreach (var (setting, key) in settings)
         {
             _settings.TryAdd(setting, key);

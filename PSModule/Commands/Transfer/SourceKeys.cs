@@ -58,16 +58,7 @@ internal sealed class SourceKeys(string source, string destination, string separ
             : throw KvValueException.Secret(key, Advice);
     }
 
-    private IEnumerable<FileEntry> Lists(List<FileEntry> entries)
-    {
-        var sections =
-            from entry in entries
-            let names = entry.Key.Substring(destination.Length).Split([separator], StringSplitOptions.None)
-            from depth in Enumerable.Range(1, names.Length - 1)
-            group names[depth] by destination + string.Join(separator, names.Take(depth));
-        return
-            from section in sections
-            where ListNames.AreItems([.. section])
-            select new FileEntry(section.Key, EntryKind.List, null, 0);
-    }
+    private IEnumerable<FileEntry> Lists(List<FileEntry> entries) =>
+        ListNames.Find(entries.Select(entry => entry.Key.Substring(destination.Length)), separator)
+            .Select(list => new FileEntry(destination + list, EntryKind.List, null, 0));
 }

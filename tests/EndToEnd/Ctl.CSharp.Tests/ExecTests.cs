@@ -100,6 +100,17 @@ public sealed class ExecTests(TwoStores servers)
     }
 
     [Fact]
+    public async Task Later_items_with_a_gap_are_not_a_list_and_replace_only_themselves()
+    {
+        await PutAsync("whole/Codes/0=a", "whole/Codes/1=b", "gaps/Codes/0=c", "gaps/Codes/2=d");
+
+        var result = await ExecAsync("--prefix=whole/ --prefix=gaps/ -- env");
+
+        var variables = result.Output.Split('\n').Where(line => Regex.IsMatch(line, "^Codes__"));
+        Assert.Equal(["Codes__0=c", "Codes__1=b", "Codes__2=d"], variables.Order());
+    }
+
+    [Fact]
     public async Task Flags_choose_the_separator_and_upper_case()
     {
         await PutAsync("upper/db/host=a");
