@@ -97,8 +97,7 @@ internal sealed record ClientSettings
     /// <summary>A token to send instead of logging in; empty for none.</summary>
     public string Token { get; init; } = "";
 
-    /// <summary>Whether the caller is a command, which has no next call to hurry to. A call then fails at once if no member is
-    /// reachable, but may spend its whole time on one member.</summary>
+    /// <inheritdoc cref="CoreOptions.IsCommand"/>
     public bool IsCommand { get; init; }
 
     public SettingNames Names { get => field ?? (IsCommand ? SettingNames.Flags : SettingNames.Options); init; }

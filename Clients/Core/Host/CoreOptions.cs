@@ -39,7 +39,8 @@ internal sealed record CoreOptions(
     public TimeSpan RetryInterval { get; init; }
 
     /// <summary>Whether a read leaves half of its time for another member, in case the first one responds to
-    /// probes but not to calls, as with a hung disk.</summary>
+    /// probes but not to calls, as with a hung disk. kvctl does not, because a large read that fits etcdctl's
+    /// time limit must also fit its own.</summary>
     public bool SplitsReadTime { get; init; } = true;
 
     /// <summary>Whether a link sends all its requests on one connection, with streams in both directions, as

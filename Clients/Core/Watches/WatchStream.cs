@@ -141,11 +141,10 @@ internal sealed class WatchStream : IDisposable
 
         return stream;
 
-        // An application's first watch reports a wrong endpoint at once. A command has connected before.
+        // Waiting for a cluster that has never responded would hide a wrong endpoint.
         bool MayRetry(Exception problem)
         {
-            var hasReached = _history.ClusterId is not null
-                || (_client.Options.IsCommand && _client.Members.Latest is not null);
+            var hasReached = _history.ClusterId is not null || _client.Members.Latest is not null;
             if (hasReached && !isReported)
             {
                 isReported = true;
