@@ -59,7 +59,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        tier: [standard, extended, faults, interop, system, long, shells, domain, remoting, releases, chart, packages, native, windows, mutants]
+        tier: [standard, slow, tools, root, builds]
     env:
       TEST_SEED: ${{ github.run_number }}
     steps:

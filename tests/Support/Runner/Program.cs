@@ -5,24 +5,23 @@ using Runner;
 string[] names = args.Length == 0
     ? ["standard"]
     : [.. args.Select(argument => argument.TrimStart('-').ToLowerInvariant()).Distinct()];
-if (names.Any(name => Tier.Named(name).Length == 0))
+if (names.Any(name => Part.Named(name).Length == 0))
 {
     Console.Error.WriteLine($"usage: test.sh [TIER...]\n{Tier.Usage}");
     return 2;
 }
 
-Tier[] tiers = [.. names.SelectMany(Tier.Named).Distinct()];
-string[] programs = [.. tiers.SelectMany(tier => tier.Programs.Split(' ', StringSplitOptions.RemoveEmptyEntries)).Distinct()];
-if (!OperatingSystem.IsLinux() && (programs.Length > 0 || names.Contains("mutants")))
+Part[] parts = [.. names.SelectMany(Part.Named).Distinct()];
+string[] programs = [.. parts.SelectMany(part => part.Programs.Split(' ', StringSplitOptions.RemoveEmptyEntries)).Distinct()];
+if (!OperatingSystem.IsLinux() && (programs.Length > 0 || parts.Any(part => part.Name == "mutants")))
 {
-    Console.Error.WriteLine(
-        "Only --standard, --extended, --faults and --long run on this system; the other tiers need Linux.");
+    Console.Error.WriteLine("Only --standard and --slow run on this system; the other tiers need Linux.");
     return 2;
 }
 
 Console.WriteLine(
-    $"This takes about {Tier.MinutesOf(names)} minutes on two cores, including the first build.");
-if (tiers.Any(tier => tier.Name == "long")
+    $"This takes about {Part.MinutesOf(names)} minutes on two cores, including the first build.");
+if (parts.Any(part => part.Name == "long")
     && Environment.GetEnvironmentVariable("TEST_SEED") is null or "")
 {
     var seed = $"{Random.Shared.Next()}";
@@ -33,7 +32,7 @@ if (tiers.Any(tier => tier.Name == "long")
 // The PowerShell of .config/dotnet-tools.json is built for .NET 10, which the SDK does not include.
 Environment.SetEnvironmentVariable("DOTNET_ROLL_FORWARD", "Major");
 
-var suites = new Suites(tiers);
+var suites = new Suites(parts);
 var usesSudo = !Environment.IsPrivilegedProcess && Enum.GetValues<Phase>().SelectMany(suites.In).Any(job => job.IsRoot);
 // Tests of a program that did not build would mislead.
 string[] builds = ["build", .. suites.In(Phase.Computing).Where(job => job.Queue == "programs").Select(job => job.Name)];

@@ -31,7 +31,7 @@ internal sealed record Job(string Name, params string[] Command)
 }
 
 /// <summary>The table of all suites.</summary>
-internal sealed class Suites(IReadOnlyList<Tier> chosen)
+internal sealed class Suites(IReadOnlyList<Part> chosen)
 {
     private const string Chart = "tests/EndToEnd/Torture/Chart";
     private const string Remoting = "tests/EndToEnd/Remoting";
@@ -45,26 +45,26 @@ internal sealed class Suites(IReadOnlyList<Tier> chosen)
 
     /// <summary>The specs that depend most on the version of PowerShell or of its libraries.</summary>
     private static readonly string[] MainSpecs =
-        ["Engine", "Values", "DriveSafety", "DriveSafety", "LockSafety", "Recipes", "Libraries"];
+        ["Engine", "Values", "DriveSafety", "LockSafety", "Recipes", "Libraries"];
 
-    /// <summary>The tiers whose end-to-end suites run again with the native build.</summary>
-    private static readonly string[] NativeTiers =
+    /// <summary>The parts whose end-to-end suites run again with the native build.</summary>
+    private static readonly string[] NativeParts =
         ["standard", "extended", "faults", "interop", "system", "domain"];
 
     private static Dictionary<string, string> NativeNode =>
         new() { ["KVNODE"] = Path.GetFullPath("artifacts/kvnode-native/kvnode") };
 
-    /// <summary>Whether KVNODE names a build, which the tier chart then uses.</summary>
+    /// <summary>Whether KVNODE names a build, which the part chart then uses.</summary>
     private static bool HasGivenNode => Environment.GetEnvironmentVariable("KVNODE") is { Length: > 0 };
 
-    /// <summary>Tiers that need only the SDK compile nothing to native code.</summary>
+    /// <summary>Parts that need only the SDK compile nothing to native code.</summary>
     private string[] BuildPrograms =>
         OperatingSystem.IsWindows() ? [.. Pwsh, "scripts/build.ps1"]
-        : chosen.Any(tier => tier.Programs.Length > 0) ? ["scripts/build.sh"]
+        : chosen.Any(part => part.Programs.Length > 0) ? ["scripts/build.sh"]
         : ["scripts/build.sh", "--quick"];
 
     /// <summary>Long jobs come first in each phase.</summary>
-    private (string Tiers, Phase Phase, Job Job)[] Table =>
+    private (string Parts, Phase Phase, Job Job)[] Table =>
     [
         ("product", Building, new("build", "dotnet", "build", Has("solution") ? "Mixed.sln" : "tests/Standard.slnf", "-c", "Release", "-v", "quiet")),
         ("strict", Building, new("format-fsharp", "dotnet", "fantomas", "--check", "Core.FSharp", "tests")),
@@ -137,12 +137,12 @@ internal sealed class Suites(IReadOnlyList<Tier> chosen)
 
     public IEnumerable<Job> In(Phase phase)
     {
-        var jobs = from row in Table where row.Phase == phase && row.Tiers.Split(' ').Any(Has) select row.Job;
+        var jobs = from row in Table where row.Phase == phase && row.Parts.Split(' ').Any(Has) select row.Job;
         return Has("native") && phase >= Clusters ? OnNativeBuild(phase).Concat(jobs) : jobs;
     }
 
     private static IEnumerable<Job> OnNativeBuild(Phase phase) =>
-        from job in new Suites([.. NativeTiers.SelectMany(Tier.Named)]).In(phase)
+        from job in new Suites([.. NativeParts.SelectMany(Part.Named)]).In(phase)
         select job with
         {
             Name = $"{job.Name}-native",
@@ -154,7 +154,7 @@ internal sealed class Suites(IReadOnlyList<Tier> chosen)
     private static Job Xunit(string project, string suffix = "", string? filter = null, params string[] settings) => new(Path.GetFileName(project) + suffix,
     [
         "dotnet", "test", $"{project}/bin/Release/net11.0/{Path.GetFileName(project)}.dll", "--nologo",
-        "--filter", $"({filter ?? Tier.Plain}){(OperatingSystem.IsLinux() ? "" : "&Needs!=linux")}",
+        "--filter", $"({filter ?? Part.Plain}){(OperatingSystem.IsLinux() ? "" : "&Needs!=linux")}",
         "--blame-hang", "--blame-hang-timeout", "15m", "--blame-hang-dump-type", "none", "--results-directory", Job.Evidence,
         "--logger", $"trx;LogFileName={Job.ReportFile}", "--logger", "console;verbosity=minimal", "--", .. settings,
     ]);
@@ -195,25 +195,25 @@ internal sealed class Suites(IReadOnlyList<Tier> chosen)
         return job with { Command = ["tests/EndToEnd/Domain/run.sh", .. job.Command], IsRoot = true };
     }
 
-    private (string, Phase, Job) Computed(string tiers, string project) =>
-        (tiers, Computing, Xunit($"tests/{project}", "", Of(tiers)));
+    private (string, Phase, Job) Computed(string parts, string project) =>
+        (parts, Computing, Xunit($"tests/{project}", "", Of(parts)));
 
-    private (string, Phase, Job) Live(string tiers, string project, string suffix = "", bool isRoot = false) =>
-        (tiers, Clusters, Xunit($"tests/EndToEnd/{project}", suffix, $"{Of(tiers)}&Runs!=alone", Threads(project == "Server.Tests" ? 4 : 2)) with { IsRoot = isRoot });
+    private (string, Phase, Job) Live(string parts, string project, string suffix = "", bool isRoot = false) =>
+        (parts, Clusters, Xunit($"tests/EndToEnd/{project}", suffix, $"{Of(parts)}&Runs!=alone", Threads(project == "Server.Tests" ? 4 : 2)) with { IsRoot = isRoot });
 
-    /// <summary>Returns the filter for those of the tiers that were chosen.</summary>
-    private string Of(string tiers) => $"({string.Join('|', chosen.Where(tier => tiers.Split(' ').Contains(tier.Name)).Select(tier => $"({tier.Filter})"))})";
+    /// <summary>Returns the filter for those of the parts that were chosen.</summary>
+    private string Of(string parts) => $"({string.Join('|', chosen.Where(part => parts.Split(' ').Contains(part.Name)).Select(part => $"({part.Filter})"))})";
 
     private bool Has(string name) => name switch
     {
         // The planted bugs have their own build.
-        "product" => chosen.Any(tier => tier.Name != "mutants"),
-        "solution" => chosen.Any(tier => tier.Name is not ("standard" or "shells" or "mutants")),
+        "product" => chosen.Any(part => part.Name != "mutants"),
+        "solution" => chosen.Any(part => part.Name is not ("standard" or "shells" or "mutants")),
         "strict" => Has("standard") && Environment.GetEnvironmentVariable("STRICT_BUILD") == "1",
         "native-build" => Has("native") || Has("short-native") || (Has("chart") && !HasGivenNode),
         // The main cases of --ci have no browser.
-        "browser-domain" => chosen.Contains(Tier.Named("domain")[0]),
+        "browser-domain" => chosen.Contains(Part.Named("domain")[0]),
         "on-windows" => Has("extended") && OperatingSystem.IsWindows(),
-        _ => chosen.Any(tier => tier.Name == name),
+        _ => chosen.Any(part => part.Name == name),
     };
 }

@@ -19,6 +19,11 @@ public sealed class TierTests
         Assert.Matches($@"tier: \[.*\b{name}\b", File.ReadAllText(".github/workflows/linux.yml"));
 
     [Fact]
+    public void Each_part_is_in_exactly_one_tier() => Assert.Equal(
+        Part.All.Select(part => part.Name).Order(),
+        Tier.All.SelectMany(tier => Part.Named(tier.Name)).Select(part => part.Name).Order());
+
+    [Fact]
     public void The_tier_that_a_test_names_runs_its_project()
     {
         var marks = (
@@ -41,11 +46,11 @@ public sealed class TierTests
     }
 
     [Fact]
-    public void Dotnet_test_selects_the_first_two_tiers() => Assert.Equal(
-        Tier.Plain, XDocument.Load("tests/Directory.Build.props").Descendants("PlainTests").Single().Value);
+    public void Dotnet_test_selects_the_standard_and_extended_tests() => Assert.Equal(
+        Part.Plain, XDocument.Load("tests/Directory.Build.props").Descendants("PlainTests").Single().Value);
 
     private static IEnumerable<string> ProjectsOf(string tier) =>
-        from job in Enum.GetValues<Phase>().SelectMany(new Suites(Tier.Named(tier)).In)
+        from job in Enum.GetValues<Phase>().SelectMany(new Suites(Part.Named(tier)).In)
         // A script that prepares the tests can precede the command.
         let command = job.Command.SkipWhile(word => word != "dotnet").ToArray()
         where command is ["dotnet", "test", ..]
