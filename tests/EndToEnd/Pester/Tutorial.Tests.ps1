@@ -1,6 +1,6 @@
 # Runs docs/tutorial.md in a new shell, and compares each result that a comment promises.
 
-Describe 'The tutorial' {
+Describe 'The tutorial' -Tag Extended {
     It 'works as written' {
         . "$PSScriptRoot/common.ps1"
         $root = Convert-Path "$PSScriptRoot/../../.."

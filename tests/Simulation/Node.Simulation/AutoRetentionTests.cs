@@ -20,6 +20,7 @@ public sealed class AutoRetentionTests
     [InlineData(0, 0, 850, 10)]
     [InlineData(20, 1_850, 0, 10)]
     [InlineData(30, 40_000, 0, 1)]
+    [Trait("Tier", "extended")]
     public void A_writer_that_exceeds_the_budget_shortens_the_history_gradually(
         int quietDays, int valueBytes, int commentLength, int daysLeft)
     {

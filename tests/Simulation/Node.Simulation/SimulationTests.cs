@@ -96,6 +96,7 @@ public sealed class SimulationTests(ITestOutputHelper output)
             .Where(swarm => swarm.Hardship == Enum.Parse<Hardship>(hardship)).Take(4));
 
     [Fact]
+    [Trait("Tier", "extended")]
     public void Seeds_that_once_failed_pass()
     {
         var seeds = File.ReadLines(Path.Combine(AppContext.BaseDirectory, "corpus.txt"))

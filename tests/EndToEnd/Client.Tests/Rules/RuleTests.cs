@@ -4,6 +4,7 @@ using Xunit.Sdk;
 namespace Kv.Client.Tests.Rules;
 
 /// <summary>Runs every command of <see cref="CommandTable"/> against each of the seven rules.</summary>
+[Trait("Tier", "extended")]
 public sealed class RuleTests(RuleCluster cluster) : IClassFixture<RuleCluster>
 {
     private static readonly Trial[] BothPlaces = [new(), new() { IsAmongTasks = false }];

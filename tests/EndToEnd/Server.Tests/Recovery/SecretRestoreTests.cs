@@ -19,7 +19,7 @@ public sealed class SecretRestoreTests : BackupTestBase
     private string SavedKeys => Path.Combine(Folder, "kv.data-keys");
 
     [Fact]
-    [Trait("Tier", "ci")]
+    [Trait("Tier", "extended")]
     public async Task An_encrypted_backup_restores_secrets_after_both_keys_were_replaced()
     {
         var (keyFile, oldKey, newKey) = (Path.Combine(Folder, "backup.key"), NewKey(), NewKey());
@@ -71,7 +71,7 @@ public sealed class SecretRestoreTests : BackupTestBase
     }
 
     [Fact]
-    [Trait("Tier", "ci")]
+    [Trait("Tier", "extended")]
     public async Task A_snapshot_needs_the_current_data_key_or_the_consent_to_lose_its_secrets()
     {
         using var cluster = await TestCluster.StartAsync(1);

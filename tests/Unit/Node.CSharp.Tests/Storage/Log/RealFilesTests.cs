@@ -41,6 +41,7 @@ public sealed class RealFilesTests : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "extended")]
     public void SegmentsPreparedInTheBackgroundAreUsedAndReleased()
     {
         var path = _directory.Path("wal");

@@ -17,6 +17,7 @@ public sealed class RevisionTimesTests : IDisposable
     public void Dispose() => _directory.Dispose();
 
     [Fact]
+    [Trait("Tier", "extended")]
     public void Revisions_and_entries_share_one_bounded_file()
     {
         const int Seconds = (2 * TimeIndex.SecondsMax) + 1_000;
@@ -104,6 +105,7 @@ public sealed class RevisionTimesTests : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "extended")]
     public void The_file_stays_bounded_and_still_dates_old_revisions()
     {
         const int Seconds = 3 * RevisionTimes.PointsMax;
