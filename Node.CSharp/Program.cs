@@ -1,9 +1,9 @@
 // Entry point of kvnode: runs a command, or reads the settings and runs a node until it is stopped. Startup errors are printed in
 // one line.
-using Kv;
+using Kv.Common.Net;
+using Kv.Common.Platform;
 using Kv.Node.Hosting;
 using Kv.Node.Hosting.Commands;
-using Kv.Node.Net;
 using Kv.Node.Options;
 using Kv.Node.Platform;
 using Kv.Node.Protocol;

@@ -1,7 +1,7 @@
 using System.Data.Common;
 using System.Globalization;
 using Kv.Client.Transport;
-using Kv.Node.Options;
+using Kv.Common.Options;
 using Microsoft.Extensions.Logging;
 
 namespace Kv.Client;

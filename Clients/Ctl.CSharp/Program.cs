@@ -1,8 +1,8 @@
 // Entry point of kvctl: runs one command against a cluster, like etcdctl.
+using Kv.Common.Platform;
 using Kv.Ctl.CommandLine;
 using Kv.Ctl.Commands;
 using Kv.Ctl.Output;
-using Kv.Node.Platform;
 
 using var signals = StopSignal.Prepare();
 Terminal.Prepare();

@@ -7,7 +7,7 @@ using System.Linq;
 using YamlDotNet.Core;
 using YamlDotNet.Core.Events;
 
-namespace Kv.Yaml;
+namespace Kv.Common.Yaml;
 
 /// <summary>Builds values from the events of YamlDotNet's parser. The library's own object model rejects
 /// duplicate keys, which etcd accepts, and deep nesting makes it crash the process.</summary>

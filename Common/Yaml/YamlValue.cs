@@ -1,7 +1,7 @@
 using System.Collections.Generic;
 using System.Linq;
 
-namespace Kv.Yaml;
+namespace Kv.Common.Yaml;
 
 internal abstract record YamlValue(long Line)
 {

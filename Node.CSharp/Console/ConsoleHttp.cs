@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Grpc.Core;
+using Kv.Common.Yaml;
 using Kv.Node.Api.Auth;
 using Kv.Node.Api.Grpc;
 using Kv.Node.Api.Http;
@@ -10,7 +11,6 @@ using Kv.Node.Console.Changes;
 using Kv.Node.Engine.Replication;
 using Kv.Node.Options;
 using Kv.Node.Protocol;
-using Kv.Yaml;
 using Microsoft.Net.Http.Headers;
 
 namespace Kv.Node.Console;

@@ -1,8 +1,8 @@
 using System.Buffers;
 using System.Globalization;
 using System.Text;
+using Kv.Common.Platform;
 using Kv.Node.Options;
-using Kv.Node.Platform;
 using Prometheus;
 
 namespace Kv.Node.Diagnostics;

@@ -1,5 +1,5 @@
+using Kv.Common.Platform;
 using Kv.Node.Options;
-using Kv.Node.Platform;
 
 namespace Kv.Node.Diagnostics;
 

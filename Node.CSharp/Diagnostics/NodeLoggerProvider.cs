@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Collections.Concurrent;
+using Kv.Common.Net;
 
 namespace Kv.Node.Diagnostics;
 

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.IO.Compression;
+using Kv.Common.Platform;
 using Kv.Node.Options;
-using Kv.Node.Platform;
 
 namespace Kv.Node.Diagnostics;
 

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Kv.Common.Net;
 using Kv.Node.Api.Auth;
 using Kv.Node.Api.Grpc;
 using Kv.Node.Api.Http;

@@ -1,6 +1,6 @@
 using System.Runtime.Versioning;
+using Kv.Common.Platform;
 using Kv.Node.Options;
-using Kv.Node.Platform;
 using Kv.Node.Storage;
 
 namespace Kv.Node.Hosting;

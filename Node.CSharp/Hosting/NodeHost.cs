@@ -1,3 +1,4 @@
+using Kv.Common.Platform;
 using Kv.Common.Recovery;
 using Kv.Node.Diagnostics;
 using Kv.Node.Engine;

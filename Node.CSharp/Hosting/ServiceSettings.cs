@@ -1,3 +1,4 @@
+using Kv.Common.Platform;
 using Kv.Node.Diagnostics;
 using Kv.Node.Options;
 using Kv.Node.Platform;

@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using Kv.Common.Options;
 using Kv.Core.Apply;
 using Kv.Node.Engine.Integrity;
 using Kv.Node.Options;

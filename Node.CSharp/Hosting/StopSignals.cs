@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
+using Kv.Common.Platform;
 using Kv.Node.Diagnostics;
-using Kv.Node.Platform;
 
 namespace Kv.Node.Hosting;
 

@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 using System.Runtime.InteropServices;
-using Kv.Node.Platform;
+using Kv.Common.Platform;
 using Kv.Node.Platform.Threads;
 
 namespace Kv.Node.Net;

@@ -1,7 +1,7 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
-using Kv.Node.Platform;
+using Kv.Common.Platform;
 
 namespace Kv.Node.Net;
 

@@ -1,6 +1,7 @@
 using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using Kv.Common.Net;
 using Kv.Node.Options;
 using Kv.Node.Protocol;
 

@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using Kv.Node.Platform;
+using Kv.Common.Platform;
 
 namespace Kv.Node.Net;
 

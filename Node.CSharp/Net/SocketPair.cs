@@ -1,6 +1,6 @@
 using System.Net.Sockets;
 using System.Runtime.InteropServices;
-using Kv.Node.Platform;
+using Kv.Common.Platform;
 
 namespace Kv.Node.Net;
 

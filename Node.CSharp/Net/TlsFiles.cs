@@ -2,8 +2,9 @@ using System.Net;
 using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using Kv.Common.Net;
+using Kv.Common.Platform;
 using Kv.Node.Options;
-using Kv.Node.Platform;
 using Kv.Node.Protocol;
 
 namespace Kv.Node.Net;

@@ -1,3 +1,4 @@
+using Kv.Common.Options;
 using Kv.Core.Rules;
 
 namespace Kv.Node.Options;

@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.NetworkInformation;
 using System.Net.Sockets;
-using Kv.Yaml;
+using Kv.Common.Yaml;
 
 namespace Kv.Node.Options;
 

@@ -1,3 +1,5 @@
+using Kv.Common.Options;
+
 namespace Kv.Node.Options;
 
 /// <summary>The parsed command line of a node. If a flag is given twice, the last value wins.</summary>

@@ -1,4 +1,5 @@
-using Kv.Yaml;
+using Kv.Common.Options;
+using Kv.Common.Yaml;
 
 namespace Kv.Node.Options;
 

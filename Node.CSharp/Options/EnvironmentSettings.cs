@@ -1,3 +1,5 @@
+using Kv.Common.Options;
+
 namespace Kv.Node.Options;
 
 /// <summary>Reads settings from environment variables: ETCD_* as in etcd, or KV_*. Never shows values of unknown

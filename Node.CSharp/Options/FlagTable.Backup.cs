@@ -1,3 +1,5 @@
+using Kv.Common.Options;
+
 namespace Kv.Node.Options;
 
 internal static partial class FlagTable

@@ -1,3 +1,4 @@
+using Kv.Common.Options;
 using static Kv.Node.Options.FlagGroup;
 
 namespace Kv.Node.Options;

@@ -1,3 +1,5 @@
+using Kv.Common.Options;
+
 namespace Kv.Node.Options;
 
 /// <summary>The settings of JSON Web Tokens in <c>--auth-token=jwt,NAME=VALUE,...</c>.</summary>

@@ -1,4 +1,4 @@
-using Kv.Yaml;
+using Kv.Common.Yaml;
 
 namespace Kv.Node.Options;
 

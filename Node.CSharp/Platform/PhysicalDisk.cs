@@ -1,4 +1,5 @@
 using System.IO.Enumeration;
+using Kv.Common.Platform;
 
 namespace Kv.Node.Platform;
 

@@ -1,3 +1,4 @@
+using Kv.Common.Platform;
 using Microsoft.Win32.SafeHandles;
 
 namespace Kv.Node.Platform;

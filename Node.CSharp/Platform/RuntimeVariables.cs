@@ -1,6 +1,7 @@
 using System.Runtime.InteropServices;
 using System.Runtime.Versioning;
 using System.Text.RegularExpressions;
+using Kv.Common.Platform;
 
 namespace Kv.Node.Platform;
 

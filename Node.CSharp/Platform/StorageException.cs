@@ -1,3 +1,5 @@
+using Kv.Common.Platform;
+
 namespace Kv.Node.Platform;
 
 /// <summary>Thrown when the data directory is unusable or no longer trustworthy. The host shows the message as one line

@@ -1,3 +1,4 @@
+using Kv.Common.Platform;
 using Kv.Core.Apply;
 using Kv.Core.Raft;
 using Kv.Node.Options;

@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Globalization;
 using System.Numerics;
 using System.Text;
+using Kv.Common.V2;
 using Kv.Core.V2;
 
 namespace Kv.Node.V2;

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using Kv.Common.V2;
 using Kv.Core.V2;
 using Kv.Node.Api.Http;
 using Kv.Node.Engine;

@@ -1,7 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
-using Kv;
+using Kv.Common.Net;
 using static System.FormattableString;
 
 namespace Kv.PowerShell.Client;

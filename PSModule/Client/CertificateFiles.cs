@@ -10,7 +10,7 @@ using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text.RegularExpressions;
-using Kv.Node.Net;
+using Kv.Common.Net;
 using Kv.PowerShell.Errors;
 
 namespace Kv.PowerShell.Client;

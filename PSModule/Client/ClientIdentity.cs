@@ -3,7 +3,7 @@ using System.Diagnostics;
 using System.IO;
 using System.Linq;
 using System.Security.Cryptography.X509Certificates;
-using Kv.Node.Net;
+using Kv.Common.Net;
 using Kv.PowerShell.Errors;
 
 namespace Kv.PowerShell.Client;

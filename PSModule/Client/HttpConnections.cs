@@ -12,7 +12,7 @@ using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
 using System.Threading;
 using System.Threading.Tasks;
-using Kv.Node.Net;
+using Kv.Common.Net;
 
 namespace Kv.PowerShell.Client;
 

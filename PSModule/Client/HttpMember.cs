@@ -3,7 +3,7 @@ using System.Net;
 using System.Net.Http;
 using System.Net.Http.Headers;
 using System.Text;
-using Kv.Node.Net;
+using Kv.Common.Net;
 using Kv.PowerShell.Client.Json;
 
 namespace Kv.PowerShell.Client;

@@ -1,6 +1,6 @@
 using System.ComponentModel;
 using System.Net.Sockets;
-using Kv.Node.Net;
+using Kv.Common.Net;
 using Kv.PowerShell.Client.Json;
 using Kv.PowerShell.Errors;
 

@@ -7,7 +7,7 @@ using System.Net.Security;
 using System.Security.Authentication;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using Kv.Node.Net;
+using Kv.Common.Net;
 
 namespace Kv.PowerShell.Client;
 

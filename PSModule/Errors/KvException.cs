@@ -1,5 +1,6 @@
 using System;
 using System.Management.Automation;
+using Kv.Common.Net;
 
 namespace Kv.PowerShell.Errors;
 

@@ -1,7 +1,7 @@
 using System;
 using System.IO;
 using System.Text.RegularExpressions;
-using Kv.Yaml;
+using Kv.Common.Yaml;
 using YamlDotNet.Core;
 using YamlDotNet.Core.Events;
 

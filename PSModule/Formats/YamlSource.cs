@@ -2,8 +2,8 @@
 // keys they are text.
 
 using System;
+using Kv.Common.Yaml;
 using Kv.PowerShell.Local;
-using Kv.Yaml;
 
 namespace Kv.Formats;
 

@@ -1,7 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
-using Kv.Node.Net;
+using Kv.Common.Net;
 
 namespace Kv.PowerShell.Model;
 

@@ -1,6 +1,6 @@
 using System.Linq;
 using System.Management.Automation;
-using Kv.Node.Net;
+using Kv.Common.Net;
 using Kv.PowerShell.Errors;
 using Kv.PowerShell.Local;
 using Kv.PowerShell.Model;

@@ -3,7 +3,7 @@ using System.Management.Automation;
 using System.Net;
 using System.Text;
 using System.Text.RegularExpressions;
-using Kv.Node.Net;
+using Kv.Common.Net;
 using Kv.PowerShell.Errors;
 using Kv.PowerShell.Local;
 

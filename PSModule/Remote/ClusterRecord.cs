@@ -7,7 +7,7 @@ using System.IO;
 using System.Linq;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
-using Kv.Node.Options;
+using Kv.Common.Options;
 using Kv.PowerShell.Client;
 using Kv.PowerShell.Local;
 

@@ -5,7 +5,7 @@ using System.Collections.Generic;
 using System.IO;
 using System.Linq;
 using System.Security.Cryptography;
-using Kv.Node.Net;
+using Kv.Common.Net;
 
 namespace Kv.PowerShell.Remote;
 

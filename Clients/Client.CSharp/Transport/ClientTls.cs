@@ -1,7 +1,7 @@
 using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using Kv.Node.Net;
+using Kv.Common.Net;
 
 namespace Kv.Client.Transport;
 

@@ -1,7 +1,7 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Grpc.Core;
-using Kv.Node.Net;
+using Kv.Common.Net;
 using Kv.Node.Protos;
 
 namespace Kv.Client.Transport;

@@ -1,6 +1,6 @@
 using System.Net;
 using System.Net.Security;
-using Kv.Node.Net;
+using Kv.Common.Net;
 
 namespace Kv.Client.Transport;
 

@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Text;
-using Kv.Node.Net;
+using Kv.Common.Net;
 
 namespace Kv.Client.Transport;
 

@@ -2,7 +2,7 @@ using System.Net.Http;
 using System.Security.Authentication;
 using System.Text;
 using System.Text.RegularExpressions;
-using Kv.Node.Net;
+using Kv.Common.Net;
 
 namespace Kv.Client.Core;
 

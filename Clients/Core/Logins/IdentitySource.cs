@@ -1,6 +1,6 @@
 using System.Security.Authentication;
 using System.Text.RegularExpressions;
-using Kv.Node.Net;
+using Kv.Common.Net;
 
 namespace Kv.Client.Core;
 

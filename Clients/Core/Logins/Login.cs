@@ -1,5 +1,5 @@
 using Kv.Client.Core.Messages;
-using Kv.Node.Net;
+using Kv.Common.Net;
 
 namespace Kv.Client.Core;
 

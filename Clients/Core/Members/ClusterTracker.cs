@@ -1,4 +1,4 @@
-using Kv.Node.Net;
+using Kv.Common.Net;
 
 namespace Kv.Client.Core;
 

@@ -1,10 +1,10 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
+using Kv.Common.Net;
+using Kv.Common.Options;
 using Kv.Ctl.Commands;
 using Kv.Ctl.Output;
 using Kv.Ctl.V2;
-using Kv.Node.Net;
-using Kv.Node.Options;
 
 namespace Kv.Ctl.CommandLine;
 

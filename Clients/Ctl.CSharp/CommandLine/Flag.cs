@@ -1,6 +1,6 @@
 using System.CommandLine;
+using Kv.Common.Options;
 using Kv.Ctl.Output;
-using Kv.Node.Options;
 
 namespace Kv.Ctl.CommandLine;
 

@@ -1,8 +1,9 @@
 using System.CommandLine;
+using Kv.Common.Net;
+using Kv.Common.Options;
+using Kv.Common.Platform;
 using Kv.Ctl.Connecting;
 using Kv.Ctl.Output;
-using Kv.Node.Options;
-using Kv.Node.Platform;
 
 namespace Kv.Ctl.CommandLine;
 

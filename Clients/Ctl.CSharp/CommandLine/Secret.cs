@@ -1,5 +1,5 @@
 using System.Text;
-using Kv.Node.Platform;
+using Kv.Common.Platform;
 
 namespace Kv.Ctl.CommandLine;
 

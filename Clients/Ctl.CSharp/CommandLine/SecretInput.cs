@@ -1,6 +1,6 @@
 using Google.Protobuf;
 using Kv.Client.Core.Messages;
-using Kv.Node.Platform;
+using Kv.Common.Platform;
 
 namespace Kv.Ctl.CommandLine;
 

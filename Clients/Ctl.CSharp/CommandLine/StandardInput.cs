@@ -1,6 +1,6 @@
 using System.Text;
+using Kv.Common.Net;
 using Kv.Ctl.Output;
-using Kv.Node.Net;
 
 namespace Kv.Ctl.CommandLine;
 

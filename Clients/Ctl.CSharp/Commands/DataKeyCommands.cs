@@ -1,7 +1,7 @@
 // The commands for the key that encrypts secrets.
+using Kv.Common.Platform;
 using Kv.Ctl.CommandLine;
 using Kv.Ctl.Output;
-using Kv.Node.Platform;
 
 namespace Kv.Ctl.Commands;
 

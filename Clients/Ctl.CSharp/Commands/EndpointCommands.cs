@@ -1,12 +1,12 @@
 // The commands under "endpoint". Each sends requests to all given members.
 using System.CommandLine;
 using System.Diagnostics;
+using Kv.Common.Options;
+using Kv.Common.V2;
 using Kv.Ctl.CommandLine;
 using Kv.Ctl.Connecting;
 using Kv.Ctl.Output;
-using Kv.Node.Options;
 using Kv.Node.Protos;
-using Kv.Node.V2;
 
 namespace Kv.Ctl.Commands;
 

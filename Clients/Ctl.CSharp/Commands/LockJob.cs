@@ -1,7 +1,7 @@
 using System.ComponentModel;
 using System.Diagnostics;
 using System.Runtime.Versioning;
-using Kv.Node.Platform;
+using Kv.Common.Platform.Programs;
 using Microsoft.Win32.SafeHandles;
 
 namespace Kv.Ctl.Commands;

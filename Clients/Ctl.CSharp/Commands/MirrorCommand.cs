@@ -2,7 +2,6 @@ using Google.Protobuf;
 using Kv.Ctl.CommandLine;
 using Kv.Ctl.Connecting;
 using Kv.Ctl.Output;
-using Kv.Node.Net;
 using Kv.Node.Protos;
 
 namespace Kv.Ctl.Commands;

@@ -1,8 +1,8 @@
 using System.Globalization;
 using System.Net;
 using System.Text.Json.Nodes;
+using Kv.Common.Options;
 using Kv.Ctl.Connecting;
-using Kv.Node.Options;
 
 namespace Kv.Ctl.Commands;
 

@@ -1,5 +1,5 @@
 using System.Runtime.Versioning;
-using Kv.Node.Platform;
+using Kv.Common.Platform.Programs;
 
 namespace Kv.Ctl.Commands;
 

@@ -3,7 +3,7 @@ using System.Diagnostics;
 using System.Runtime.InteropServices;
 using System.Runtime.Versioning;
 using System.Threading.Channels;
-using Kv.Node.Platform;
+using Kv.Common.Platform.Programs;
 
 namespace Kv.Ctl.Commands;
 

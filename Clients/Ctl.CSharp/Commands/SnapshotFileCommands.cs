@@ -1,9 +1,9 @@
 // The commands for snapshot files. kvnode, which is in the same folder, reads them.
 using System.Diagnostics;
 using System.Text.Json;
+using Kv.Common.Options;
 using Kv.Ctl.CommandLine;
 using Kv.Ctl.Output;
-using Kv.Node.Options;
 
 namespace Kv.Ctl.Commands;
 

@@ -1,7 +1,7 @@
 using Google.Protobuf;
+using Kv.Common.Platform;
 using Kv.Ctl.CommandLine;
 using Kv.Ctl.Output;
-using Kv.Node.Platform;
 using Kv.Node.Protos;
 
 namespace Kv.Ctl.Commands;

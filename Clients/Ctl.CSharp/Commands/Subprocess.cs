@@ -1,6 +1,6 @@
 using System.ComponentModel;
 using System.Diagnostics;
-using Kv.Node.Platform;
+using Kv.Common.Platform;
 
 namespace Kv.Ctl.Commands;
 

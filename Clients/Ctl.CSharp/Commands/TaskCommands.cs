@@ -1,6 +1,6 @@
+using Kv.Common.Options;
 using Kv.Ctl.CommandLine;
 using Kv.Ctl.Output;
-using Kv.Node.Options;
 
 namespace Kv.Ctl.Commands;
 

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Net;
 using System.Text.Json;
-using Kv.Node.Net;
+using Kv.Common.Net;
 
 namespace Kv.Ctl.Connecting;
 

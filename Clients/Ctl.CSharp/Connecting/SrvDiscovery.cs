@@ -1,5 +1,5 @@
 using DnsClient;
-using Kv.Node.Peers.Discovery;
+using Kv.Common.Peers.Discovery;
 
 namespace Kv.Ctl.Connecting;
 

@@ -1,7 +1,7 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Kv.Client.Transport;
-using Kv.Node.Platform;
+using Kv.Common.Platform;
 
 namespace Kv.Ctl.Connecting;
 

@@ -1,5 +1,5 @@
 using System.Runtime.InteropServices;
-using Kv.Node.Platform;
+using Kv.Common.Platform;
 
 namespace Kv.Ctl.Output;
 

@@ -1,4 +1,4 @@
-using Kv.Node.Options;
+using Kv.Common.Options;
 
 namespace Kv.Ctl.Output;
 

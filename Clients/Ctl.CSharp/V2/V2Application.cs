@@ -1,3 +1,4 @@
+using Kv.Common.Net;
 using Kv.Ctl.CommandLine;
 using Kv.Ctl.Output;
 

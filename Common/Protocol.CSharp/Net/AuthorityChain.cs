@@ -2,7 +2,7 @@ using System;
 using System.Linq;
 using System.Security.Cryptography.X509Certificates;
 
-namespace Kv.Node.Net;
+namespace Kv.Common.Net;
 
 /// <summary>.NET trusts only chains that end in a root. Like Go, Kv also trusts an intermediate authority that the user has
 /// specified.</summary>

@@ -2,7 +2,7 @@
 using System;
 using System.IO;
 
-namespace Kv.Node.Net;
+namespace Kv.Common.Net;
 
 /// <summary>A stream that throws <see cref="InputTooLargeException"/> once its source exceeds a limit. It
 /// counts the bytes that it reads, because pipes, devices and symbolic links do not report a usable

@@ -2,7 +2,7 @@ using System;
 using System.Globalization;
 using System.Linq;
 
-namespace Kv.Node.Net;
+namespace Kv.Common.Net;
 
 /// <summary>The token of a login with a domain account. Clients read its names. A member accepts the token
 /// only if the log contains the token's digest, so no field can be changed.</summary>

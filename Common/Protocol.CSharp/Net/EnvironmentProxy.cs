@@ -2,7 +2,7 @@ using System;
 using System.Linq;
 using System.Net;
 
-namespace Kv.Node.Net;
+namespace Kv.Common.Net;
 
 /// <summary>The proxy in HTTPS_PROXY, HTTP_PROXY or ALL_PROXY, for the node and all clients. Unlike that of
 /// .NET, it follows Go's rules for NO_PROXY, and keeps the password out of the URL that errors

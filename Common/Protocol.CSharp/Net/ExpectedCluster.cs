@@ -2,7 +2,7 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
 
-namespace Kv.Node.Net;
+namespace Kv.Common.Net;
 
 /// <summary>A client with a profile names its cluster in every call, and members of other clusters refuse
 /// the call before it runs. A cluster that has replaced the named one says so in its refusal.</summary>

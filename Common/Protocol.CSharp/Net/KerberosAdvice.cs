@@ -1,6 +1,6 @@
 using System;
 
-namespace Kv.Node.Net;
+namespace Kv.Common.Net;
 
 /// <summary>What all clients and the server advise when a login with a domain account fails.</summary>
 internal static class KerberosAdvice

@@ -1,7 +1,7 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 
-namespace Kv.Node.Net;
+namespace Kv.Common.Net;
 
 /// <summary>Prepares a certificate with its private key for TLS. On Windows, handshakes run in a system process, which cannot use a
 /// key that exists only in this process's memory, such as one from a PEM file.</summary>

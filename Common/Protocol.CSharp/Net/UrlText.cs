@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 
-namespace Kv;
+namespace Kv.Common.Net;
 
 internal static class UrlText
 {

@@ -4,9 +4,9 @@ using System.Globalization;
 using System.IO;
 using System.Linq;
 using System.Text;
-using Kv.Node.Net;
+using Kv.Common.Net;
 
-namespace Kv.Node.Options;
+namespace Kv.Common.Options;
 
 /// <summary>What a client needs to reach a cluster, without secrets. Its file has lines of "key: value", followed by the authorities in PEM.
 /// Readers of PEM skip other lines, so it also serves as a file of authorities.</summary>

@@ -2,7 +2,7 @@ using System.Collections.Generic;
 using System.Linq;
 using System.Text.RegularExpressions;
 
-namespace Kv.Node.Options;
+namespace Kv.Common.Options;
 
 /// <summary>The value of the setting earlier-backups, which the module writes and kvnode reads. Commas
 /// separate the destinations, so a comma within a path is doubled.</summary>

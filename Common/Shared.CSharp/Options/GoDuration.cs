@@ -1,7 +1,7 @@
 using System.Buffers;
 using System.Globalization;
 
-namespace Kv.Node.Options;
+namespace Kv.Common.Options;
 
 /// <summary>Parses and formats durations in Go's notation, such as 1h30m or 250ms, as used in etcd's flags and files.</summary>
 internal static class GoDuration

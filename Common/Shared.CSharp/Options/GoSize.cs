@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace Kv.Node.Options;
+namespace Kv.Common.Options;
 
 /// <summary>Formats sizes like etcd's tools: in decimal units, with one decimal place below ten.</summary>
 internal static class GoSize

@@ -1,6 +1,6 @@
 using System.Text;
 
-namespace Kv.Node.Options;
+namespace Kv.Common.Options;
 
 /// <summary>Formats framed tables like etcd's tools: headings are centered and in capitals, and cells are aligned to the
 /// right.</summary>

@@ -1,4 +1,4 @@
-namespace Kv.Node.Options;
+namespace Kv.Common.Options;
 
 /// <summary>Suggests the name that the user probably meant, based on edit distance.</summary>
 internal static class Spelling

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
 
-namespace Kv.Node.Options;
+namespace Kv.Common.Options;
 
 /// <summary>Parses a time that a user has typed, unless it has two meanings.</summary>
 internal static partial class TimeText

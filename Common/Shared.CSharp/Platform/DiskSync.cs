@@ -6,7 +6,7 @@ using System.Runtime.InteropServices;
 using System.Text;
 using Microsoft.Win32.SafeHandles;
 
-namespace Kv.Node.Platform;
+namespace Kv.Common.Platform;
 
 /// <summary>Makes files and their names durable, or throws an <see cref="IOException"/>. On Unix, .NET's own methods ignore a
 /// failed sync, and none of them syncs a directory.</summary>

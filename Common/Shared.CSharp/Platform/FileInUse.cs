@@ -1,4 +1,4 @@
-namespace Kv.Node.Platform;
+namespace Kv.Common.Platform;
 
 /// <summary>On Windows, any program that has a file open, such as a virus scanner, can prevent others from opening, truncating,
 /// renaming or deleting it. Such a failure changes nothing on disk, so the operation can be repeated.</summary>

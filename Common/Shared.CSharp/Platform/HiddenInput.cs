@@ -1,6 +1,6 @@
 using System.Text;
 
-namespace Kv.Node.Platform;
+namespace Kv.Common.Platform;
 
 /// <summary>Reads passwords from a terminal.</summary>
 internal static class HiddenInput

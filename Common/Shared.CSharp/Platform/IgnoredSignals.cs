@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
 
-namespace Kv.Node.Platform;
+namespace Kv.Common.Platform;
 
 /// <summary>Shell scripts start background processes with SIGINT ignored, and .NET does not handle ignored signals.</summary>
 internal static partial class IgnoredSignals

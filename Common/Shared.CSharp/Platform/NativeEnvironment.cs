@@ -1,7 +1,7 @@
 using System.Runtime.InteropServices;
 using System.Runtime.Versioning;
 
-namespace Kv.Node.Platform;
+namespace Kv.Common.Platform;
 
 /// <summary>The C library's environment variables. .NET changes only its own copy of them.</summary>
 [SupportedOSPlatform("linux")]

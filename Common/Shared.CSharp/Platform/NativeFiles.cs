@@ -4,7 +4,7 @@ using System.ComponentModel;
 using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
 
-namespace Kv.Node.Platform;
+namespace Kv.Common.Platform;
 
 internal static partial class NativeFiles
 {

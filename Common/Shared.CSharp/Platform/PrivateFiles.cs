@@ -1,4 +1,4 @@
-namespace Kv.Node.Platform;
+namespace Kv.Common.Platform;
 
 /// <summary>Creates files (0600) and directories (0700) that other users cannot read, because they contain all values
 /// and password hashes. The mode is set when they are created: if it were changed afterwards, another process could

@@ -1,4 +1,4 @@
-namespace Kv.Node.Platform;
+namespace Kv.Common.Platform;
 
 /// <summary>A stream that cannot seek. Derived classes override the operations that they support.</summary>
 internal abstract class SequentialStream : Stream

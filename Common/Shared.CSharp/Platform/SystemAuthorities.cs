@@ -1,6 +1,6 @@
 using System.Runtime.Versioning;
 
-namespace Kv.Node.Platform;
+namespace Kv.Common.Platform;
 
 /// <summary>On Linux, .NET parses all of the system's certificate authorities before it builds its first
 /// chain, even if it must not trust them.</summary>

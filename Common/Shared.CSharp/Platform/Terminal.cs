@@ -1,7 +1,7 @@
 using System.Runtime.InteropServices;
 using System.Text;
 
-namespace Kv.Node.Platform;
+namespace Kv.Common.Platform;
 
 /// <summary>The standard streams as UTF-8. A Windows console interprets bytes in its code page, so it gets UTF-16 instead. Changing
 /// the code page would affect other programs, even after this one has ended.</summary>

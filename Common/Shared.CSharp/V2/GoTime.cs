@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text;
 
-namespace Kv.Node.V2;
+namespace Kv.Common.V2;
 
 /// <summary>Formats times and durations like Go.</summary>
 internal static class GoTime

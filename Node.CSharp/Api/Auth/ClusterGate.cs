@@ -1,5 +1,5 @@
 using Grpc.Core;
-using Kv.Node.Net;
+using Kv.Common.Net;
 using Kv.Node.Protocol;
 
 namespace Kv.Node.Api.Auth;

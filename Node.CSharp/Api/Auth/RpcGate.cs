@@ -1,5 +1,6 @@
 using System.Net;
 using System.Security.Cryptography.X509Certificates;
+using Kv.Common.Net;
 using Kv.Core;
 using Kv.Core.Auth;
 using Kv.Core.Mvcc;

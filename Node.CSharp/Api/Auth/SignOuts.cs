@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
 using Grpc.Core;
+using Kv.Common.Net;
 using Kv.Core.Apply;
 using Kv.Core.Auth;
 using Kv.Core.Mvcc;
@@ -8,7 +9,6 @@ using Kv.Node.Api.Identity;
 using Kv.Node.Api.Identity.Kerberos;
 using Kv.Node.Engine.Membership;
 using Kv.Node.Engine.Replication;
-using Kv.Node.Net;
 using Kv.Node.Platform;
 using Kv.Node.Protocol;
 

@@ -1,10 +1,10 @@
 using Grpc.Core;
+using Kv.Common.Net;
 using Kv.Node.Api.Auth;
 using Kv.Node.Api.Grpc;
 using Kv.Node.Api.Identity;
 using Kv.Node.Api.Identity.Kerberos;
 using Kv.Node.Api.Json;
-using Kv.Node.Net;
 using Kv.Node.Protocol;
 using Kv.Node.Protos;
 

@@ -1,9 +1,9 @@
 using System.Collections.Concurrent;
 using System.Security.Authentication;
+using Kv.Common.Net;
 using Kv.Core.Auth;
 using Kv.Node.Api.Identity.Kerberos;
 using Kv.Node.Diagnostics;
-using Kv.Node.Net;
 using Kv.Node.Protocol;
 
 namespace Kv.Node.Api.Identity;

@@ -1,7 +1,7 @@
 // Parses the section kerberos of the identity file.
+using Kv.Common.Yaml;
 using Kv.Node.Api.Identity.Kerberos;
 using Kv.Node.Options;
-using Kv.Yaml;
 
 namespace Kv.Node.Api.Identity;
 

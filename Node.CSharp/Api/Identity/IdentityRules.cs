@@ -1,5 +1,5 @@
+using Kv.Common.Yaml;
 using Kv.Node.Options;
-using Kv.Yaml;
 
 namespace Kv.Node.Api.Identity;
 

@@ -1,5 +1,5 @@
+using Kv.Common.Platform;
 using Kv.Node.Api.Grpc;
-using Kv.Node.Platform;
 using Kv.Node.Protocol;
 
 namespace Kv.Node.Api.Json;

@@ -1,4 +1,4 @@
-using Kv.Node.Platform;
+using Kv.Common.Platform;
 
 namespace Kv.Node.Engine.Pipeline;
 

@@ -1,10 +1,11 @@
 using System.Text.Json;
 using Kv.Client.Core;
+using Kv.Common.Options;
+using Kv.Common.Platform;
 using Kv.Common.Recovery;
 using Kv.Core.Apply;
 using Kv.Node.Engine.Joining;
 using Kv.Node.Options;
-using Kv.Node.Platform;
 using Kv.Node.Storage;
 using Kv.Node.Storage.Backups;
 using Kv.Node.Storage.EtcdFile;

@@ -1,8 +1,8 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using Kv.Common.Platform;
 using Kv.Node.Net;
 using Kv.Node.Options;
-using Kv.Node.Platform;
 
 namespace Kv.Node.Hosting.Commands;
 

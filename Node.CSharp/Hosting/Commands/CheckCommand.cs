@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Kv.Common.Net;
 using Kv.Common.Recovery;
 using Kv.Node.Options;
 

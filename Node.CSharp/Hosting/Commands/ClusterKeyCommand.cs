@@ -2,9 +2,9 @@ using System.Security.AccessControl;
 using System.Security.Cryptography.X509Certificates;
 using System.Security.Principal;
 using System.Text;
+using Kv.Common.Platform;
 using Kv.Node.Net;
 using Kv.Node.Options;
-using Kv.Node.Platform;
 using Kv.Node.Protocol;
 
 namespace Kv.Node.Hosting.Commands;

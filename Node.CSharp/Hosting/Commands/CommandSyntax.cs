@@ -1,4 +1,5 @@
 using System.Text;
+using Kv.Common.Options;
 using Kv.Node.Options;
 
 namespace Kv.Node.Hosting.Commands;

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Kv.Common.Options;
 using Kv.Core.Auth;
 using Kv.Node.Api.Auth;
 using Kv.Node.Engine.Joining;

@@ -1,3 +1,4 @@
+using Kv.Common.Options;
 using Kv.Common.Recovery;
 using Kv.Core.Apply;
 using Kv.Node.Diagnostics;

@@ -2,9 +2,10 @@ using System.Security.Cryptography;
 using Kv.Client;
 using Kv.Client.Core;
 using Kv.Client.Transport;
+using Kv.Common.Options;
+using Kv.Common.Platform;
 using Kv.Node.Net;
 using Kv.Node.Options;
-using Kv.Node.Platform;
 
 namespace Kv.Node.Hosting.Commands;
 

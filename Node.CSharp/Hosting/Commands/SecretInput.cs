@@ -1,7 +1,7 @@
 using System.Text;
+using Kv.Common.Platform;
 using Kv.Node.Api.Auth;
 using Kv.Node.Options;
-using Kv.Node.Platform;
 
 namespace Kv.Node.Hosting.Commands;
 

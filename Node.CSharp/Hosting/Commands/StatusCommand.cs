@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.Json;
+using Kv.Common.Options;
 using Kv.Node.Options;
 using Kv.Node.Platform;
 using Kv.Node.Storage.EtcdFile;

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Kv.Common.Options;
 using Kv.Node.Diagnostics;
 using Kv.Node.Options;
 

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using DnsClient;
+using Kv.Common.Peers.Discovery;
 using Kv.Node.Options;
 using SrvRecord = DnsClient.Protocol.SrvRecord;
 

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Net;
 using System.Text.Json;
+using Kv.Common.Options;
 using Kv.Node.Options;
 
 namespace Kv.Node.Peers.Discovery;

@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using Google.Protobuf;
+using Kv.Common.Platform;
 using Kv.Core.Apply;
 using Kv.Core.Raft;
 using Kv.Node.Engine.EtcdInterop;

@@ -1,3 +1,4 @@
+using Kv.Common.Platform;
 using Kv.Node.Platform;
 
 namespace Kv.Node.Storage.Backups;

@@ -10,7 +10,7 @@ using Amazon.S3.Model;
 using Amazon.SSO;
 using Amazon.SSOOIDC;
 using Amazon.SecurityToken;
-using Kv.Node.Net;
+using Kv.Common.Net;
 using Kv.Node.Options;
 using Microsoft.AspNetCore.WebUtilities;
 

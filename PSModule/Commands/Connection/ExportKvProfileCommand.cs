@@ -2,7 +2,7 @@ using System.IO;
 using System.Linq;
 using System.Management.Automation;
 using System.Security.Cryptography.X509Certificates;
-using Kv.Node.Options;
+using Kv.Common.Options;
 using Kv.PowerShell.Errors;
 
 namespace Kv.PowerShell.Commands;

@@ -1,5 +1,5 @@
 using System.Management.Automation;
-using Kv.Node.Options;
+using Kv.Common.Options;
 using Kv.PowerShell.Client;
 using Kv.PowerShell.Errors;
 using Kv.PowerShell.Local;

@@ -2,7 +2,6 @@ using System;
 using System.Management.Automation;
 using System.Net;
 using System.Security;
-using Kv.Node.Net;
 using Kv.PowerShell.Errors;
 
 namespace Kv.PowerShell.Commands;

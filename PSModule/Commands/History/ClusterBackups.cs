@@ -1,6 +1,6 @@
 using System;
 using System.IO;
-using Kv.Node.Options;
+using Kv.Common.Options;
 using Kv.PowerShell.Client;
 using Kv.PowerShell.Errors;
 using Kv.PowerShell.Local;

@@ -1,6 +1,6 @@
 using System;
 using System.Diagnostics;
-using Kv.Node.Platform;
+using Kv.Common.Platform.Programs;
 
 namespace Kv.PowerShell.Commands;
 

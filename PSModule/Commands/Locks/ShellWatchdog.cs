@@ -3,7 +3,7 @@ using System.Collections.Generic;
 using System.Diagnostics;
 using System.IO;
 using System.Linq;
-using Kv.Node.Platform;
+using Kv.Common.Platform.Programs;
 using Kv.PowerShell.Local;
 
 namespace Kv.PowerShell.Commands;

@@ -1,7 +1,7 @@
 // Runs the script of a task, and finds out how it has ended.
 
 using System.Management.Automation;
-using Kv.Node.Platform;
+using Kv.Common.Platform.Programs;
 using Kv.PowerShell.Client;
 using Kv.PowerShell.Errors;
 using Kv.PowerShell.Model;

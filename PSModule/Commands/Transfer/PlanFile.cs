@@ -17,7 +17,7 @@ internal static class PlanFile
     public static SavedPlan Read(string path)
     {
         using var text = new StreamReader(
-            Kv.Node.Net.BoundedInput.Whole(File.OpenRead(path), path, FileBytesMax));
+            Kv.Common.Net.BoundedInput.Whole(File.OpenRead(path), path, FileBytesMax));
         try
         {
             var plan = GatewayJson.Read<SavedPlan>(text);

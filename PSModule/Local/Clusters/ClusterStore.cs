@@ -6,7 +6,7 @@ using System.Collections.Generic;
 using System.IO;
 using System.Linq;
 using System.Management.Automation;
-using Kv.Node.Options;
+using Kv.Common.Options;
 using Kv.PowerShell.Errors;
 using Kv.PowerShell.Model;
 

@@ -3,7 +3,7 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
-using Kv.Node.Options;
+using Kv.Common.Options;
 
 namespace Kv.PowerShell.Local;
 

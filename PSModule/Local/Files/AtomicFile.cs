@@ -9,7 +9,7 @@ using System.Linq;
 using System.Management.Automation;
 using System.Runtime.InteropServices;
 using System.Text;
-using Kv.Node.Platform;
+using Kv.Common.Platform;
 using Kv.PowerShell.Errors;
 using Microsoft.Win32.SafeHandles;
 

@@ -3,7 +3,7 @@
 
 using System;
 using System.IO;
-using Kv.Node.Net;
+using Kv.Common.Net;
 using Kv.PowerShell.Model;
 
 namespace Kv.PowerShell.Local;

@@ -2,7 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 using System.Management.Automation;
-using Kv.Node.Options;
+using Kv.Common.Options;
 using Kv.PowerShell.Errors;
 
 namespace Kv.PowerShell.Local;

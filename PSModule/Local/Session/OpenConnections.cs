@@ -3,7 +3,7 @@ using System.IO;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
-using Kv.Node.Options;
+using Kv.Common.Options;
 using Kv.PowerShell.Client;
 using Kv.PowerShell.Client.Json;
 

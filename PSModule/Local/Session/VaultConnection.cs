@@ -3,8 +3,8 @@ using System.ComponentModel;
 using System.IO;
 using System.Linq;
 using System.Management.Automation;
-using Kv.Node.Options;
-using Kv.Node.Platform;
+using Kv.Common.Options;
+using Kv.Common.Platform;
 using Kv.PowerShell.Errors;
 using Kv.PowerShell.Model;
 

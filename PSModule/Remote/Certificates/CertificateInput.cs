@@ -6,7 +6,7 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using System.Text.RegularExpressions;
-using Kv.Node.Net;
+using Kv.Common.Net;
 using Kv.PowerShell.Client;
 
 namespace Kv.PowerShell.Remote;

@@ -1,6 +1,6 @@
 using System.Collections.Generic;
 using System.Linq;
-using Kv.Node.Options;
+using Kv.Common.Options;
 using Kv.PowerShell.Local;
 
 namespace Kv.PowerShell.Remote;

@@ -1,6 +1,6 @@
 using System.Text;
+using Kv.Common.Options;
 using Kv.Ctl.Output;
-using Kv.Node.Options;
 using Xunit;
 
 namespace Kv.Ctl.Tests;

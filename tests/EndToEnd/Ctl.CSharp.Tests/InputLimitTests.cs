@@ -1,6 +1,6 @@
 using Harness;
+using Kv.Common.Net;
 using Kv.Ctl.Tests.Comparison;
-using Kv.Node.Net;
 using Xunit;
 
 namespace Kv.Ctl.Tests;

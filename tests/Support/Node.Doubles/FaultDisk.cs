@@ -1,6 +1,7 @@
 // An in-memory disk that loses unsynced data. A crash happens after a set number of operations. Name changes survive in
 // order up to some point, as with a journaling file system. Each sector of a file may have any version that it had
 // since the last sync.
+using Kv.Common.Platform;
 using Kv.Node.Platform;
 
 namespace Kv.Node.Doubles;

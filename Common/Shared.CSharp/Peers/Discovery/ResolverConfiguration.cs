@@ -3,7 +3,7 @@ using System.Net;
 using System.Net.NetworkInformation;
 using DnsClient;
 
-namespace Kv.Node.Peers.Discovery;
+namespace Kv.Common.Peers.Discovery;
 
 /// <summary>Reads name servers and search domains from resolv.conf(5). The system's resolver only looks up addresses,
 /// but DNS discovery needs SRV records.</summary>

@@ -2,7 +2,7 @@ using System.Net.Sockets;
 using DnsClient;
 using DnsClient.Protocol;
 
-namespace Kv.Node.Peers.Discovery;
+namespace Kv.Common.Peers.Discovery;
 
 /// <summary>Looks up SRV records, also in the search domains of this machine.</summary>
 internal static class SrvLookup

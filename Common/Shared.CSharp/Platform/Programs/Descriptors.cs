@@ -1,7 +1,7 @@
 // The PowerShell module also compiles this file, so it is limited to .NET Standard 2.0.
 using System.Runtime.InteropServices;
 
-namespace Kv.Node.Platform;
+namespace Kv.Common.Platform.Programs;
 
 /// <summary>Redirects the standard streams of this process on Unix.</summary>
 internal static class Descriptors

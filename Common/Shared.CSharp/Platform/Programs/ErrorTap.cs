@@ -7,7 +7,7 @@ using System.Runtime.InteropServices;
 using System.Text;
 using System.Threading;
 
-namespace Kv.Node.Platform;
+namespace Kv.Common.Platform.Programs;
 
 /// <summary>Observes the standard error of the programs that this process starts while the tap exists. The
 /// bytes still reach their destination unchanged.</summary>

@@ -2,7 +2,7 @@
 using System;
 using System.Diagnostics;
 
-namespace Kv.Node.Platform;
+namespace Kv.Common.Platform.Programs;
 
 /// <summary>Prepares a small process on Unix that accompanies the programs of a lock. A shell starts within a
 /// millisecond, and has a name that commands such as "pkill -f kvctl" do not match.</summary>

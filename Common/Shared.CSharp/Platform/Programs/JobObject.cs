@@ -4,7 +4,7 @@ using System.ComponentModel;
 using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
 
-namespace Kv.Node.Platform;
+namespace Kv.Common.Platform.Programs;
 
 /// <summary>A group of processes on Windows. The children of its processes join the group, and stay in it
 /// when their parents end. Every method throws a <see cref="Win32Exception"/> if Windows refuses.</summary>

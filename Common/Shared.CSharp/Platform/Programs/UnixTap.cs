@@ -3,7 +3,7 @@ using System.Diagnostics;
 using System.IO;
 using System.IO.Pipes;
 
-namespace Kv.Node.Platform;
+namespace Kv.Common.Platform.Programs;
 
 /// <summary>Lets tee copy the output. It runs until the last writer has ended, so neither a service nor a
 /// program that outlives a killed runner gets SIGPIPE.</summary>

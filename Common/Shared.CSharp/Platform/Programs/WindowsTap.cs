@@ -7,7 +7,7 @@ using System.IO.Pipes;
 using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
 
-namespace Kv.Node.Platform;
+namespace Kv.Common.Platform.Programs;
 
 /// <summary>Copies the output in this process, because Windows has no tee.</summary>
 internal sealed class WindowsTap : ErrorTap

@@ -1,5 +1,5 @@
+using Kv.Common.Net;
 using Kv.Core.Auth;
-using Kv.Node.Net;
 
 namespace Kv.Node.Api.Identity.Kerberos;
 

@@ -1,6 +1,6 @@
 using System.Formats.Asn1;
 using System.Security.Cryptography;
-using Kv.Node.Net;
+using Kv.Common.Net;
 
 namespace Kv.Node.Api.Identity.Kerberos;
 

@@ -1,4 +1,4 @@
-using Kv.Node.Options;
+using Kv.Common.Options;
 using Kv.PowerShell.Errors;
 using Kv.PowerShell.Local;
 

@@ -1,7 +1,7 @@
 using Harness;
 using Kv.Client.Core.Messages;
-using Kv.Node.Net;
-using Kv.Node.Options;
+using Kv.Common.Net;
+using Kv.Common.Options;
 using Kv.PowerShell.Client;
 using Kv.PowerShell.Errors;
 using Kv.PowerShell.Local;

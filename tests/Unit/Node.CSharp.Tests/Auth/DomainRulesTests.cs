@@ -1,8 +1,8 @@
 using System.Text;
 using Harness;
+using Kv.Common.Net;
 using Kv.Node.Api.Identity;
 using Kv.Node.Api.Identity.Kerberos;
-using Kv.Node.Net;
 using Kv.Node.Options;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;

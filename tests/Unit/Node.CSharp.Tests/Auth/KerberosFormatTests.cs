@@ -1,9 +1,9 @@
 using System.Formats.Asn1;
 using System.Text;
 using Harness;
+using Kv.Common.Net;
 using Kv.Node.Api.Identity.Kerberos;
 using Kv.Node.Hosting.Commands;
-using Kv.Node.Net;
 using Kv.Node.Options;
 using Xunit;
 

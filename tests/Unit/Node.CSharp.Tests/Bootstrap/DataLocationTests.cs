@@ -1,5 +1,5 @@
+using Kv.Common.Platform;
 using Kv.Node.Hosting;
-using Kv.Node.Platform;
 using Kv.Node.Tests.Platform;
 using Xunit;
 

@@ -1,3 +1,4 @@
+using Kv.Common.Options;
 using Kv.Node.Hosting.Commands;
 using Kv.Node.Options;
 using Xunit;

@@ -1,6 +1,6 @@
 using Kv.Client.Core;
+using Kv.Common.Net;
 using Kv.Node.Api.Auth;
-using Kv.Node.Net;
 using Xunit;
 
 namespace Kv.Node.Tests.Net;

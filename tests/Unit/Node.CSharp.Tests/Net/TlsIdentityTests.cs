@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using Kv.Node.Net;
+using Kv.Common.Net;
 using Xunit;
 
 namespace Kv.Node.Tests.Net;

@@ -1,4 +1,5 @@
 // Tests the invalid values and combinations of settings, and their one-line error messages.
+using Kv.Common.Options;
 using Kv.Node.Options;
 using Xunit;
 

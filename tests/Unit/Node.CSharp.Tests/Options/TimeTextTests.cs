@@ -1,5 +1,5 @@
 using System.Globalization;
-using Kv.Node.Options;
+using Kv.Common.Options;
 using Xunit;
 
 namespace Kv.Node.Tests.Options;

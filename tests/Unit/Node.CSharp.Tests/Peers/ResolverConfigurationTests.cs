@@ -1,5 +1,5 @@
 // Tests the configured name servers and search domains.
-using Kv.Node.Peers.Discovery;
+using Kv.Common.Peers.Discovery;
 using Xunit;
 
 namespace Kv.Node.Tests.Peers;

@@ -1,6 +1,7 @@
 // Tests the disk interface with the machine's file system.
 using System.Diagnostics;
 using System.Runtime.Versioning;
+using Kv.Common.Platform;
 using Kv.Node.Platform;
 using Xunit;
 

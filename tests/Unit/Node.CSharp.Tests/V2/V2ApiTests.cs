@@ -1,8 +1,8 @@
 // Tests the v2 API of a node in this process: without a leader, during shutdown, and properties that cannot be compared with
 // etcd.
+using Kv.Common.V2;
 using Kv.Node.Options;
 using Kv.Node.Tests.Http;
-using Kv.Node.V2;
 using Xunit;
 
 namespace Kv.Node.Tests.V2;

@@ -1,3 +1,4 @@
+using Kv.Common.Options;
 using Kv.Node.Options;
 using Kv.Node.Storage.Backups;
 using Xunit;
