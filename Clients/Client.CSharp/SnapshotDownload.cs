@@ -1,6 +1,6 @@
 using Grpc.Core;
 using Kv.Client.Transport;
-using Kv.Node.Protos;
+using Kv.Common.Protos;
 
 namespace Kv.Client;
 

@@ -2,7 +2,7 @@ using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
 using Kv.Client.Transport;
-using Kv.Node.Protos;
+using Kv.Common.Protos;
 
 namespace Kv.Client;
 

@@ -2,7 +2,7 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Grpc.Core;
 using Kv.Common.Net;
-using Kv.Node.Protos;
+using Kv.Common.Protos;
 
 namespace Kv.Client.Transport;
 

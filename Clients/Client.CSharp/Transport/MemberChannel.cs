@@ -1,8 +1,8 @@
 using Grpc.Core;
 using Grpc.Net.Client;
 using Kv.Client.Core.Messages;
-using Kv.Node.Protos.Health;
-using Proto = Kv.Node.Protos;
+using Kv.Common.Protos.Health;
+using Proto = Kv.Common.Protos;
 
 namespace Kv.Client.Transport;
 

@@ -2,10 +2,10 @@ using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
 using Google.Protobuf;
 using Grpc.Core;
-using Kv.Node.Protos;
-using Changes = Kv.Node.Protos.Changes;
-using Secrets = Kv.Node.Protos.Secrets;
-using Kv.Node.Protos.Health;
+using Kv.Common.Protos;
+using Changes = Kv.Common.Protos.Changes;
+using Secrets = Kv.Common.Protos.Secrets;
+using Kv.Common.Protos.Health;
 
 namespace Kv.Client.Transport;
 

@@ -1,5 +1,5 @@
 using Kv.Client.Core.Messages;
-using Proto = Kv.Node.Protos.Secrets;
+using Proto = Kv.Common.Protos.Secrets;
 
 namespace Kv.Client.Transport;
 

@@ -1,6 +1,6 @@
 using Grpc.Core;
 using Kv.Client.Core.Messages;
-using Proto = Kv.Node.Protos;
+using Proto = Kv.Common.Protos;
 
 namespace Kv.Client.Transport;
 

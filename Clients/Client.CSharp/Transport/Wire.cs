@@ -1,7 +1,7 @@
 using System.Runtime.InteropServices;
 using Google.Protobuf;
 using Kv.Client.Core.Messages;
-using Proto = Kv.Node.Protos;
+using Proto = Kv.Common.Protos;
 
 namespace Kv.Client.Transport;
 

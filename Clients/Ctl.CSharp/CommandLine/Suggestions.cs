@@ -1,8 +1,8 @@
 using System.CommandLine;
+using Kv.Common.Protos;
 using Kv.Ctl.Commands;
 using Kv.Ctl.Connecting;
 using Kv.Ctl.Output;
-using Kv.Node.Protos;
 
 namespace Kv.Ctl.CommandLine;
 

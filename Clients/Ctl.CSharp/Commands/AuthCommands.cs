@@ -1,9 +1,9 @@
 // The commands under "auth", "user" and "role".
 using Google.Protobuf;
+using Kv.Common.Protos;
 using Kv.Ctl.CommandLine;
 using Kv.Ctl.Connecting;
 using Kv.Ctl.Output;
-using Kv.Node.Protos;
 
 namespace Kv.Ctl.Commands;
 

@@ -1,10 +1,10 @@
 // The commands under "check".
 using System.Globalization;
 using System.Net;
+using Kv.Common.Protos;
 using Kv.Ctl.CommandLine;
 using Kv.Ctl.Connecting;
 using Kv.Ctl.Output;
-using Kv.Node.Protos;
 
 namespace Kv.Ctl.Commands;
 

@@ -1,8 +1,8 @@
 using System.Globalization;
 using Google.Protobuf;
+using Kv.Common.Protos;
 using Kv.Ctl.Output;
-using Kv.Node.Protos;
-using static Kv.Node.Protos.Compare.Types;
+using static Kv.Common.Protos.Compare.Types;
 
 namespace Kv.Ctl.Commands;
 

@@ -2,11 +2,11 @@
 using System.CommandLine;
 using System.Diagnostics;
 using Kv.Common.Options;
+using Kv.Common.Protos;
 using Kv.Common.V2;
 using Kv.Ctl.CommandLine;
 using Kv.Ctl.Connecting;
 using Kv.Ctl.Output;
-using Kv.Node.Protos;
 
 namespace Kv.Ctl.Commands;
 

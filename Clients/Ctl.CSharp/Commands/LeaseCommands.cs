@@ -1,8 +1,8 @@
 // The commands under "lease".
 using Google.Protobuf;
+using Kv.Common.Protos;
 using Kv.Ctl.CommandLine;
 using Kv.Ctl.Output;
-using Kv.Node.Protos;
 
 namespace Kv.Ctl.Commands;
 

@@ -1,8 +1,8 @@
 using System.Diagnostics;
 using Google.Protobuf;
+using Kv.Common.Protos;
 using Kv.Ctl.CommandLine;
 using Kv.Ctl.Connecting;
-using Kv.Node.Protos;
 
 namespace Kv.Ctl.Commands;
 

@@ -1,8 +1,8 @@
 // The commands under "member", and move-leader.
+using Kv.Common.Protos;
 using Kv.Ctl.CommandLine;
 using Kv.Ctl.Connecting;
 using Kv.Ctl.Output;
-using Kv.Node.Protos;
 
 namespace Kv.Ctl.Commands;
 

@@ -1,7 +1,7 @@
 using Google.Protobuf;
+using Kv.Common.Protos;
 using Kv.Ctl.CommandLine;
 using Kv.Ctl.Output;
-using Kv.Node.Protos;
 
 namespace Kv.Ctl.Commands;
 

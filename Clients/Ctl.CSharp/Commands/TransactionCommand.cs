@@ -1,6 +1,6 @@
+using Kv.Common.Protos;
 using Kv.Ctl.CommandLine;
 using Kv.Ctl.Output;
-using Kv.Node.Protos;
 
 namespace Kv.Ctl.Commands;
 

@@ -1,4 +1,4 @@
-using Kv.Node.Protos;
+using Kv.Common.Protos;
 
 namespace Kv.Ctl.Output;
 

@@ -1,10 +1,10 @@
 using System.CommandLine;
 using System.Net;
 using System.Text.Json.Nodes;
+using Kv.Common.Protos;
 using Kv.Ctl.CommandLine;
 using Kv.Ctl.Connecting;
 using Kv.Ctl.Output;
-using Kv.Node.Protos;
 
 namespace Kv.Ctl.V2;
 

@@ -1,4 +1,5 @@
 using Grpc.Core;
+using Kv.Common.Protos;
 using Kv.Core.Apply;
 using Kv.Core.Auth;
 using Kv.Core.Mvcc;
@@ -8,7 +9,6 @@ using Kv.Node.Api.Identity.Kerberos;
 using Kv.Node.Engine.Replication;
 using Kv.Node.Platform;
 using Kv.Node.Protocol;
-using Kv.Node.Protos;
 using Permission = Kv.Core.Auth.Permission;
 
 namespace Kv.Node.Api.Auth;
@@ -173,9 +173,9 @@ internal sealed class AuthCalls(
         if (role.Name == Names.RootRole)
         {
             // As in etcd, the root role always has all permissions, regardless of its grants.
-            response.Perm.Add(new Protos.Permission
+            response.Perm.Add(new Common.Protos.Permission
             {
-                PermType = Protos.Permission.Types.Type.Readwrite,
+                PermType = Common.Protos.Permission.Types.Type.Readwrite,
                 RangeEnd = Google.Protobuf.ByteString.CopyFrom(0),
             });
             return response;
@@ -183,9 +183,9 @@ internal sealed class AuthCalls(
 
         foreach (var permission in role.Permissions)
         {
-            response.Perm.Add(new Protos.Permission
+            response.Perm.Add(new Common.Protos.Permission
             {
-                PermType = (Protos.Permission.Types.Type)permission.Kind,
+                PermType = (Common.Protos.Permission.Types.Type)permission.Kind,
                 Key = Bytes.Wrap(permission.Key),
                 RangeEnd = Bytes.Wrap(permission.RangeEnd),
             });

@@ -1,11 +1,11 @@
 using System.Text;
 using Google.Protobuf;
+using Kv.Common.Protos;
 using Kv.Core.Apply;
 using Kv.Core.Changes;
 using Kv.Node.Api.Kv;
 using Kv.Node.Protocol;
-using Kv.Node.Protos;
-using ApplyRequest = Kv.Node.Protos.Changes.ApplyRequest;
+using ApplyRequest = Kv.Common.Protos.Changes.ApplyRequest;
 
 namespace Kv.Node.Api.Changes;
 

@@ -1,3 +1,4 @@
+using Kv.Common.Protos;
 using Kv.Core.Apply;
 using Kv.Core.Auth;
 using Kv.Core.Changes;
@@ -11,9 +12,8 @@ using Kv.Node.Engine.Replication;
 using Kv.Node.Platform;
 using Kv.Node.Platform.Threads;
 using Kv.Node.Protocol;
-using Kv.Node.Protos;
 using Kv.Node.Storage.Times;
-using Wire = Kv.Node.Protos.Changes;
+using Wire = Kv.Common.Protos.Changes;
 
 namespace Kv.Node.Api.Changes;
 

@@ -1,13 +1,13 @@
 using System.Buffers.Binary;
 using Google.Protobuf;
+using Kv.Common.Protos;
 using Kv.Core.Changes;
 using Kv.Core.Mvcc;
 using Kv.Node.Api.Kv;
 using Kv.Node.Api.Responses;
 using Kv.Node.Protocol;
-using Kv.Node.Protos;
 using Kv.Node.Storage.Times;
-using Wire = Kv.Node.Protos.Changes;
+using Wire = Kv.Common.Protos.Changes;
 
 namespace Kv.Node.Api.Changes;
 

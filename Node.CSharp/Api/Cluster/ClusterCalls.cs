@@ -1,3 +1,4 @@
+using Kv.Common.Protos;
 using Kv.Core.Auth;
 using Kv.Node.Api.Auth;
 using Kv.Node.Api.Grpc;
@@ -7,7 +8,6 @@ using Kv.Node.Engine.Replication;
 using Kv.Node.Options;
 using Kv.Node.Platform;
 using Kv.Node.Protocol;
-using Kv.Node.Protos;
 
 namespace Kv.Node.Api.Cluster;
 

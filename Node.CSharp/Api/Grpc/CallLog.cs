@@ -5,6 +5,7 @@ using System.Text.Encodings.Web;
 using System.Text.Json;
 using Google.Protobuf;
 using Grpc.Core;
+using Kv.Common.Protos;
 using Kv.Node.Api.Auth;
 using Kv.Node.Api.Kv;
 using Kv.Node.Diagnostics;
@@ -12,8 +13,7 @@ using Kv.Node.Engine.Joining;
 using Kv.Node.Engine.Replication;
 using Kv.Node.Options;
 using Kv.Node.Protocol;
-using Kv.Node.Protos;
-using Kv.Node.Protos.Changes;
+using Kv.Common.Protos.Changes;
 
 namespace Kv.Node.Api.Grpc;
 

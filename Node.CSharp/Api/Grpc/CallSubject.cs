@@ -4,11 +4,11 @@ using System.Text.Json;
 using System.Text.Unicode;
 using Google.Protobuf;
 using Google.Protobuf.Collections;
-using Kv.Node.Protos;
-using Kv.Node.Protos.Changes;
-using Kv.Node.Protos.Elections;
-using Kv.Node.Protos.Locks;
-using Kv.Node.Protos.Secrets;
+using Kv.Common.Protos;
+using Kv.Common.Protos.Changes;
+using Kv.Common.Protos.Elections;
+using Kv.Common.Protos.Locks;
+using Kv.Common.Protos.Secrets;
 
 namespace Kv.Node.Api.Grpc;
 

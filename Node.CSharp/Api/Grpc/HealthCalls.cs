@@ -3,8 +3,8 @@ using Kv.Core.Auth;
 using Kv.Node.Api.Auth;
 using Kv.Node.Platform;
 using Kv.Node.Protocol;
-using Kv.Node.Protos.Health;
-using ServingStatus = Kv.Node.Protos.Health.HealthCheckResponse.Types.ServingStatus;
+using Kv.Common.Protos.Health;
+using ServingStatus = Kv.Common.Protos.Health.HealthCheckResponse.Types.ServingStatus;
 
 namespace Kv.Node.Api.Grpc;
 

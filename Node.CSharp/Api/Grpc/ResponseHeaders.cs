@@ -1,6 +1,6 @@
+using Kv.Common.Protos;
 using Kv.Node.Engine;
 using Kv.Node.Engine.Replication;
-using Kv.Node.Protos;
 
 namespace Kv.Node.Api.Grpc;
 

@@ -1,3 +1,4 @@
+using Kv.Common.Protos;
 using Kv.Node.Api.Auth;
 using Kv.Node.Api.Changes;
 using Kv.Node.Api.Cluster;
@@ -6,12 +7,11 @@ using Kv.Node.Api.Lease;
 using Kv.Node.Api.Locks;
 using Kv.Node.Api.Maintenance;
 using Kv.Node.Api.Secrets;
-using Kv.Node.Protos;
-using Kv.Node.Protos.Changes;
-using Kv.Node.Protos.Elections;
-using Kv.Node.Protos.Health;
-using Kv.Node.Protos.Locks;
-using Kv.Node.Protos.Secrets;
+using Kv.Common.Protos.Changes;
+using Kv.Common.Protos.Elections;
+using Kv.Common.Protos.Health;
+using Kv.Common.Protos.Locks;
+using Kv.Common.Protos.Secrets;
 
 namespace Kv.Node.Api.Grpc;
 

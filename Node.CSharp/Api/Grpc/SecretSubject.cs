@@ -2,7 +2,7 @@ using System.Text.Json;
 using Google.Protobuf;
 using Kv.Core.Secrets;
 using Kv.Node.Api.Secrets;
-using Kv.Node.Protos.Secrets;
+using Kv.Common.Protos.Secrets;
 
 namespace Kv.Node.Api.Grpc;
 

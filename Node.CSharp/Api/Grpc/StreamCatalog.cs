@@ -1,12 +1,12 @@
+using Kv.Common.Protos;
 using Kv.Node.Api.Auth;
 using Kv.Node.Api.Kv;
 using Kv.Node.Api.Lease;
 using Kv.Node.Api.Locks;
 using Kv.Node.Api.Maintenance;
 using Kv.Node.Api.Watch;
-using Kv.Node.Protos;
-using Kv.Node.Protos.Elections;
-using Kv.Node.Protos.Health;
+using Kv.Common.Protos.Elections;
+using Kv.Common.Protos.Health;
 
 namespace Kv.Node.Api.Grpc;
 

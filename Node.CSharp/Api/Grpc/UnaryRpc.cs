@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Google.Protobuf;
 using Grpc.Core;
+using Kv.Common.Protos;
 using Kv.Core.Auth;
 using Kv.Node.Api.Auth;
 using Kv.Node.Api.Http2;
@@ -9,7 +10,6 @@ using Kv.Node.Diagnostics;
 using Kv.Node.Platform.Threads;
 using Kv.Node.Platform;
 using Kv.Node.Protocol;
-using Kv.Node.Protos;
 
 namespace Kv.Node.Api.Grpc;
 

@@ -1,12 +1,12 @@
 using Grpc.Core;
 using Kv.Common.Net;
+using Kv.Common.Protos;
 using Kv.Node.Api.Auth;
 using Kv.Node.Api.Grpc;
 using Kv.Node.Api.Identity;
 using Kv.Node.Api.Identity.Kerberos;
 using Kv.Node.Api.Json;
 using Kv.Node.Protocol;
-using Kv.Node.Protos;
 
 namespace Kv.Node.Api.Http;
 

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Grpc.Core;
+using Kv.Common.Protos;
 using Kv.Core.Apply;
 using Kv.Core.Auth;
 using Kv.Core.Mvcc;
@@ -13,11 +14,10 @@ using Kv.Node.Options;
 using Kv.Node.Platform;
 using Kv.Node.Platform.Threads;
 using Kv.Node.Protocol;
-using Kv.Node.Protos;
 using Mvcc = Kv.Core.Mvcc;
-using PutRequest = Kv.Node.Protos.PutRequest;
-using RangeRequest = Kv.Node.Protos.RangeRequest;
-using TxnRequest = Kv.Node.Protos.TxnRequest;
+using PutRequest = Kv.Common.Protos.PutRequest;
+using RangeRequest = Kv.Common.Protos.RangeRequest;
+using TxnRequest = Kv.Common.Protos.TxnRequest;
 
 namespace Kv.Node.Api.Kv;
 

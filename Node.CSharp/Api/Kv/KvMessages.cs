@@ -1,10 +1,10 @@
 using Google.Protobuf;
 using Google.Protobuf.Collections;
+using Kv.Common.Protos;
 using Kv.Core.Mvcc;
 using Kv.Node.Api.Responses;
 using Kv.Node.Engine.Replication;
 using Kv.Node.Protocol;
-using Kv.Node.Protos;
 using Mvcc = Kv.Core.Mvcc;
 
 namespace Kv.Node.Api.Kv;
@@ -13,13 +13,13 @@ namespace Kv.Node.Api.Kv;
 /// are refused like in etcd, with an <see cref="EtcdException"/>.</summary>
 internal static class KvMessages
 {
-    private const uint ValueTag = (Protos.PutRequest.ValueFieldNumber << 3) | (uint)WireFormat.WireType.LengthDelimited;
+    private const uint ValueTag = (Common.Protos.PutRequest.ValueFieldNumber << 3) | (uint)WireFormat.WireType.LengthDelimited;
 
-    public static Mvcc.RangeRequest ToCore(Protos.RangeRequest request)
+    public static Mvcc.RangeRequest ToCore(Common.Protos.RangeRequest request)
     {
         RequireKey(request.Key);
-        if (request.SortOrder is < Protos.RangeRequest.Types.SortOrder.None or > Protos.RangeRequest.Types.SortOrder.Descend
-            || request.SortTarget is < Protos.RangeRequest.Types.SortTarget.Key or > Protos.RangeRequest.Types.SortTarget.Value)
+        if (request.SortOrder is < Common.Protos.RangeRequest.Types.SortOrder.None or > Common.Protos.RangeRequest.Types.SortOrder.Descend
+            || request.SortTarget is < Common.Protos.RangeRequest.Types.SortTarget.Key or > Common.Protos.RangeRequest.Types.SortTarget.Value)
         {
             throw EtcdErrors.InvalidSortOption;
         }
@@ -41,7 +41,7 @@ internal static class KvMessages
 
     /// <summary>True if the read is brief in a store with few keys. <see cref="Core.Apply.Effort"/> decides
     /// that for a given state.</summary>
-    public static bool MayBeBrief(Protos.RangeRequest request) =>
+    public static bool MayBeBrief(Common.Protos.RangeRequest request) =>
         request.RangeEnd.IsEmpty || request.Limit == 1;
 
     /// <summary>Checks that a range can be streamed: only in the order of its keys, and without filters by revision.</summary>
@@ -63,7 +63,7 @@ internal static class KvMessages
     /// <param name="request">An empty request. Its value will refer to the message's bytes, which must not change until the put
     /// has been answered.</param>
     /// <exception cref="InvalidProtocolBufferException">The message is not a put.</exception>
-    public static void Parse(Protos.PutRequest request, ArraySegment<byte> message)
+    public static void Parse(Common.Protos.PutRequest request, ArraySegment<byte> message)
     {
         using var input = new CodedInputStream(message.Array, message.Offset, message.Count);
         var begin = input.Position;
@@ -89,7 +89,7 @@ internal static class KvMessages
         request.MergeFrom(message.AsSpan(start + length));
     }
 
-    public static Mvcc.PutRequest ToCore(Protos.PutRequest request)
+    public static Mvcc.PutRequest ToCore(Common.Protos.PutRequest request)
     {
         RequireKey(request.Key);
         if (request.IgnoreValue && !request.Value.IsEmpty)
@@ -112,7 +112,7 @@ internal static class KvMessages
 
     /// <summary>Returns the number of bytes that a put may add to the store. Like etcd's quota, it includes a fixed
     /// overhead.</summary>
-    public static long CostOf(Protos.PutRequest request) => StoreQuota.PutOverhead + request.Key.Length + request.Value.Length;
+    public static long CostOf(Common.Protos.PutRequest request) => StoreQuota.PutOverhead + request.Key.Length + request.Value.Length;
 
     public static DeleteRequest ToCore(DeleteRangeRequest request)
     {

@@ -1,11 +1,11 @@
 using Google.Protobuf;
 using Google.Protobuf.Collections;
 using Grpc.Core;
+using Kv.Common.Protos;
 using Kv.Core.Mvcc;
 using Kv.Node.Api.Grpc;
 using Kv.Node.Api.Responses;
 using Kv.Node.Protocol;
-using Kv.Node.Protos;
 using Mvcc = Kv.Core.Mvcc;
 
 namespace Kv.Node.Api.Kv;
@@ -16,7 +16,7 @@ internal static class TxnMessages
 {
     /// <param name="operationsMax">Maximum number of compares, and of operations per branch (--max-txn-ops).</param>
     /// <exception cref="EtcdException">The transaction is invalid.</exception>
-    public static Mvcc.TxnRequest ToCore(Protos.TxnRequest request, int operationsMax)
+    public static Mvcc.TxnRequest ToCore(Common.Protos.TxnRequest request, int operationsMax)
     {
         var txn = ToCoreLevel(request, operationsMax);
         foreach (var branch in (ReadOnlySpan<RepeatedField<RequestOp>>)[request.Success, request.Failure])
@@ -44,19 +44,19 @@ internal static class TxnMessages
     }
 
     /// <summary>Returns the number of bytes that a transaction may add to the store. Only the larger branch counts.</summary>
-    public static long CostOf(Protos.TxnRequest request) => Math.Max(CostOf(request.Success), CostOf(request.Failure));
+    public static long CostOf(Common.Protos.TxnRequest request) => Math.Max(CostOf(request.Success), CostOf(request.Failure));
 
     /// <summary>True if the transaction writes nothing and need not be proposed. As in etcd, any nested transaction counts as a
     /// write.</summary>
-    public static bool IsReadOnly(Protos.TxnRequest request) => AllRanges(request.Success) && AllRanges(request.Failure);
+    public static bool IsReadOnly(Common.Protos.TxnRequest request) => AllRanges(request.Success) && AllRanges(request.Failure);
 
     /// <summary>True if all ranges of a read-only transaction accept local data.</summary>
-    public static bool IsSerializable(Protos.TxnRequest request) => AllSerializable(request.Success) && AllSerializable(request.Failure);
+    public static bool IsSerializable(Common.Protos.TxnRequest request) => AllSerializable(request.Success) && AllSerializable(request.Failure);
 
     /// <summary>True if the transaction has only a few operations on single keys. One that writes may also
     /// read the first key of an interval, as a lock does, because the applier chooses the thread for
     /// that.</summary>
-    public static bool IsBrief(Protos.TxnRequest request)
+    public static bool IsBrief(Common.Protos.TxnRequest request)
     {
         const int operationsMax = 16;
         if (request.Compare.Count + request.Success.Count + request.Failure.Count > operationsMax)
@@ -76,7 +76,7 @@ internal static class TxnMessages
         return AreBrief(request.Success, isProposed) && AreBrief(request.Failure, isProposed);
     }
 
-    private static Mvcc.TxnRequest ToCoreLevel(Protos.TxnRequest request, int operationsMax)
+    private static Mvcc.TxnRequest ToCoreLevel(Common.Protos.TxnRequest request, int operationsMax)
     {
         var count = Math.Max(request.Compare.Count, Math.Max(request.Success.Count, request.Failure.Count));
         if (count > operationsMax)
@@ -93,7 +93,7 @@ internal static class TxnMessages
         return new(compares, ToCore(request.Success, operationsMax - count), ToCore(request.Failure, operationsMax - count));
     }
 
-    private static Mvcc.Compare ToCore(Protos.Compare compare)
+    private static Mvcc.Compare ToCore(Common.Protos.Compare compare)
     {
         if (compare.Key.IsEmpty)
         {
@@ -101,8 +101,8 @@ internal static class TxnMessages
         }
 
         // etcd accepts unknown enum values and then skips the comparison. A condition must never be ignored.
-        if (compare.Result is < Protos.Compare.Types.CompareResult.Equal or > Protos.Compare.Types.CompareResult.NotEqual
-            || compare.Target is < Protos.Compare.Types.CompareTarget.Version or > Protos.Compare.Types.CompareTarget.Lease)
+        if (compare.Result is < Common.Protos.Compare.Types.CompareResult.Equal or > Common.Protos.Compare.Types.CompareResult.NotEqual
+            || compare.Target is < Common.Protos.Compare.Types.CompareTarget.Version or > Common.Protos.Compare.Types.CompareTarget.Lease)
         {
             throw new EtcdException(StatusCode.InvalidArgument, "etcdserver: invalid compare");
         }
@@ -110,10 +110,10 @@ internal static class TxnMessages
         // A union field that does not match the target counts as zero, as in etcd.
         var number = compare.Target switch
         {
-            Protos.Compare.Types.CompareTarget.Version => compare.Version,
-            Protos.Compare.Types.CompareTarget.Create => compare.CreateRevision,
-            Protos.Compare.Types.CompareTarget.Mod => compare.ModRevision,
-            Protos.Compare.Types.CompareTarget.Lease => compare.Lease,
+            Common.Protos.Compare.Types.CompareTarget.Version => compare.Version,
+            Common.Protos.Compare.Types.CompareTarget.Create => compare.CreateRevision,
+            Common.Protos.Compare.Types.CompareTarget.Mod => compare.ModRevision,
+            Common.Protos.Compare.Types.CompareTarget.Lease => compare.Lease,
             _ => 0,
         };
         return new Mvcc.Compare(
@@ -194,7 +194,7 @@ internal static class TxnMessages
         return (puts, deletes);
     }
 
-    private static void CheckNested(Protos.TxnRequest nested, HashSet<ByteString> puts, KeyIntervals deletes)
+    private static void CheckNested(Common.Protos.TxnRequest nested, HashSet<ByteString> puts, KeyIntervals deletes)
     {
         var (putsThen, deletesThen) = CheckWrites(nested.Success);
         var (putsElse, deletesElse) = CheckWrites(nested.Failure);

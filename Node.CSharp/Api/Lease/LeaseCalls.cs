@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
 using Grpc.Core;
+using Kv.Common.Protos;
 using Kv.Core.Apply;
 using Kv.Core.Auth;
 using Kv.Core.Mvcc;
@@ -10,7 +11,6 @@ using Kv.Node.Engine.Leases;
 using Kv.Node.Engine.Replication;
 using Kv.Node.Platform;
 using Kv.Node.Protocol;
-using Kv.Node.Protos;
 
 namespace Kv.Node.Api.Lease;
 

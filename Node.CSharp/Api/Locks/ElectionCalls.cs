@@ -12,7 +12,7 @@ using Kv.Node.Engine.Leases;
 using Kv.Node.Engine.Replication;
 using Kv.Node.Platform;
 using Kv.Node.Protocol;
-using Kv.Node.Protos.Elections;
+using Kv.Common.Protos.Elections;
 using Kv.Node.Storage.Values;
 
 namespace Kv.Node.Api.Locks;

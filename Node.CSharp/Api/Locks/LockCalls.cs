@@ -1,3 +1,4 @@
+using Kv.Common.Protos;
 using Kv.Core.Auth;
 using Kv.Node.Api.Grpc;
 using Kv.Node.Api.Kv;
@@ -5,8 +6,7 @@ using Kv.Node.Api.Lease;
 using Kv.Node.Engine.Leases;
 using Kv.Node.Platform;
 using Kv.Node.Protocol;
-using Kv.Node.Protos;
-using Kv.Node.Protos.Locks;
+using Kv.Common.Protos.Locks;
 
 namespace Kv.Node.Api.Locks;
 

@@ -1,9 +1,9 @@
+using Kv.Common.Protos;
 using Kv.Core.Auth;
 using Kv.Node.Api.Lease;
 using Kv.Node.Engine.Leases;
 using Kv.Node.Platform;
 using Kv.Node.Protocol;
-using Kv.Node.Protos;
 
 namespace Kv.Node.Api.Locks;
 

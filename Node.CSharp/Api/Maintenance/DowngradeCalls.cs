@@ -1,3 +1,4 @@
+using Kv.Common.Protos;
 using Kv.Core.Apply;
 using Kv.Core.Auth;
 using Kv.Core.Mvcc;
@@ -5,8 +6,7 @@ using Kv.Node.Api.Grpc;
 using Kv.Node.Engine.Replication;
 using Kv.Node.Platform;
 using Kv.Node.Protocol;
-using Kv.Node.Protos;
-using static Kv.Node.Protos.DowngradeRequest.Types;
+using static Kv.Common.Protos.DowngradeRequest.Types;
 
 namespace Kv.Node.Api.Maintenance;
 

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Grpc.Core;
+using Kv.Common.Protos;
 using Kv.Core.Apply;
 using Kv.Core.Auth;
 using Kv.Core.Mvcc;
@@ -13,7 +14,6 @@ using Kv.Node.Engine.Replication;
 using Kv.Node.Engine.Values;
 using Kv.Node.Platform;
 using Kv.Node.Protocol;
-using Kv.Node.Protos;
 using Kv.Node.Storage.EtcdFile;
 using Kv.Node.Storage.Times;
 

@@ -1,12 +1,12 @@
 using System.Diagnostics;
 using Google.Protobuf;
 using Grpc.Core;
+using Kv.Common.Protos;
 using Kv.Core.Apply;
 using Kv.Node.Api.Auth;
 using Kv.Node.Api.Responses;
 using Kv.Node.Engine.Replication;
 using Kv.Node.Protocol;
-using Kv.Node.Protos;
 using Kv.Node.Storage;
 using Kv.Node.Storage.EtcdFile;
 

@@ -10,7 +10,7 @@ using Kv.Node.Engine.Replication;
 using Kv.Node.Engine.Secrets;
 using Kv.Node.Platform;
 using Kv.Node.Protocol;
-using Kv.Node.Protos.Secrets;
+using Kv.Common.Protos.Secrets;
 using Kv.Node.Storage;
 
 namespace Kv.Node.Api.Secrets;

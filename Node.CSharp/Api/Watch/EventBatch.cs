@@ -1,9 +1,9 @@
+using Kv.Common.Protos;
 using Kv.Core.Apply;
 using Kv.Core.Mvcc;
 using Kv.Node.Api.Kv;
 using Kv.Node.Api.Responses;
 using Kv.Node.Protocol;
-using Kv.Node.Protos;
 
 namespace Kv.Node.Api.Watch;
 

@@ -1,8 +1,8 @@
+using Kv.Common.Protos;
 using Kv.Core.Apply;
 using Kv.Node.Api.Responses;
 using Kv.Node.Platform;
 using Kv.Node.Platform.Threads;
-using Kv.Node.Protos;
 
 namespace Kv.Node.Api.Watch;
 

@@ -1,8 +1,8 @@
 // Handles the requests of a watch stream: create or cancel a watcher, and report progress. The revision in a progress response
 // guarantees that all changes up to it have been sent.
+using Kv.Common.Protos;
 using Kv.Core.Apply;
 using Kv.Node.Protocol;
-using Kv.Node.Protos;
 
 namespace Kv.Node.Api.Watch;
 

@@ -1,6 +1,7 @@
 using System.Runtime.ExceptionServices;
 using System.Threading.Channels;
 using Grpc.Core;
+using Kv.Common.Protos;
 using Kv.Core.Apply;
 using Kv.Core.Mvcc;
 using Kv.Node.Api.Auth;
@@ -8,7 +9,6 @@ using Kv.Node.Diagnostics;
 using Kv.Node.Platform;
 using Kv.Node.Platform.Threads;
 using Kv.Node.Protocol;
-using Kv.Node.Protos;
 using Kv.Node.Storage.Values;
 
 namespace Kv.Node.Api.Watch;

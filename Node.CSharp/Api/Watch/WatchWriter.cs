@@ -1,8 +1,8 @@
 using Grpc.Core;
+using Kv.Common.Protos;
 using Kv.Core.Changes;
 using Kv.Node.Api.Responses;
 using Kv.Node.Platform;
-using Kv.Node.Protos;
 
 namespace Kv.Node.Api.Watch;
 

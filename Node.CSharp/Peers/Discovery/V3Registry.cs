@@ -1,8 +1,8 @@
 using Google.Protobuf;
 using Kv.Client;
 using Kv.Client.Transport;
+using Kv.Common.Protos;
 using Kv.Node.Options;
-using Kv.Node.Protos;
 
 namespace Kv.Node.Peers.Discovery;
 

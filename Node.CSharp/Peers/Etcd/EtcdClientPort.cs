@@ -1,10 +1,10 @@
 using System.Net.Security;
 using Grpc.Core;
 using Grpc.Net.Client;
+using Kv.Common.Protos;
 using Kv.Node.Engine.Membership;
 using Kv.Node.Net;
 using Kv.Node.Protocol;
-using Kv.Node.Protos;
 
 namespace Kv.Node.Peers.Etcd;
 
@@ -33,7 +33,7 @@ internal sealed class EtcdClientPort : IDisposable
     {
         try
         {
-            var answer = await new Protos.Cluster.ClusterClient(_channel).MemberPromoteAsync(
+            var answer = await new Common.Protos.Cluster.ClusterClient(_channel).MemberPromoteAsync(
                 new MemberPromoteRequest { ID = id }, new Metadata { { "token", userToken } }, cancellationToken: token);
             return new MembershipResult([.. answer.Members.Select(ToMember)], 0);
         }
@@ -50,11 +50,11 @@ internal sealed class EtcdClientPort : IDisposable
     /// <summary>Returns the number of bytes in use in the member's data file.</summary>
     /// <exception cref="RpcException">The member did not respond, or requires a login.</exception>
     public async Task<long> SizeAsync(CancellationToken token) =>
-        (await new Protos.Maintenance.MaintenanceClient(_channel).StatusAsync(new StatusRequest(), cancellationToken: token)).DbSizeInUse;
+        (await new Common.Protos.Maintenance.MaintenanceClient(_channel).StatusAsync(new StatusRequest(), cancellationToken: token)).DbSizeInUse;
 
     public void Dispose() => _channel.Dispose();
 
-    private static Core.Apply.Member ToMember(Protos.Member member) =>
+    private static Core.Apply.Member ToMember(Common.Protos.Member member) =>
         new(member.ID, member.Name, [.. member.PeerURLs], [.. member.ClientURLs], member.IsLearner);
 
     /// <summary>A client port whose users have passwords needs no authority, so this also accepts the

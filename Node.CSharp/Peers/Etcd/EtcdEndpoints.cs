@@ -1,12 +1,12 @@
 using System.Globalization;
 using System.Text.Json;
 using Google.Protobuf;
+using Kv.Common.Protos;
 using Kv.Node.Engine.Membership;
 using Kv.Node.Engine.Requests;
 using Kv.Node.Protocol;
-using Kv.Node.Protos;
 using Microsoft.AspNetCore.Http;
-using Message = Kv.Node.Protos.Raft.Message;
+using Message = Kv.Common.Protos.Raft.Message;
 
 namespace Kv.Node.Peers.Etcd;
 

@@ -1,7 +1,7 @@
 using System.Buffers;
 using System.Buffers.Binary;
 using Google.Protobuf;
-using Kv.Node.Protos.Raft;
+using Kv.Common.Protos.Raft;
 
 namespace Kv.Node.Peers.Etcd;
 

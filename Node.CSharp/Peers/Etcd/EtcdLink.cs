@@ -137,7 +137,7 @@ internal sealed class EtcdLink : IPeerLink
     }
 
     /// <summary>Handles a message received from the peer by stream or request.</summary>
-    public void Deliver(Protos.Raft.Message wire)
+    public void Deliver(Common.Protos.Raft.Message wire)
     {
         if (wire.To == _options.MemberId && EtcdMessages.FromEtcd(wire) is { } received
             && _reads.FromEtcd(received) is { } message)
@@ -260,7 +260,7 @@ internal sealed class EtcdLink : IPeerLink
         }
     }
 
-    private async Task PostAsync(Protos.Raft.Message message)
+    private async Task PostAsync(Common.Protos.Raft.Message message)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(_stopping.Token);
         limit.CancelAfter(_options.WriteTimeout);

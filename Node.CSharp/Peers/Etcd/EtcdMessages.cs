@@ -2,10 +2,10 @@ using System.Buffers.Binary;
 using Google.Protobuf;
 using Kv.Core.Apply;
 using Kv.Core.Raft;
-using Kv.Node.Protos.Raft;
+using Kv.Common.Protos.Raft;
 using Entry = Kv.Core.Raft.Entry;
 using Message = Kv.Core.Raft.Message;
-using Wire = Kv.Node.Protos.Raft;
+using Wire = Kv.Common.Protos.Raft;
 
 namespace Kv.Node.Peers.Etcd;
 

@@ -2,12 +2,12 @@ using System.Globalization;
 using System.Net;
 using System.Net.Http.Headers;
 using Google.Protobuf;
+using Kv.Common.Protos;
 using Kv.Node.Engine;
 using Kv.Node.Engine.Membership;
 using Kv.Node.Engine.Requests;
 using Kv.Node.Net;
 using Kv.Node.Protocol;
-using Kv.Node.Protos;
 
 namespace Kv.Node.Peers.Etcd;
 

@@ -5,12 +5,12 @@ using Kv.Core.Apply;
 using Kv.Core.Raft;
 using Kv.Node.Engine.EtcdInterop;
 using Kv.Node.Platform;
-using Kv.Node.Protos.Raft;
+using Kv.Common.Protos.Raft;
 using Kv.Node.Storage.EtcdFile;
 using Kv.Node.Storage.Snapshots;
 using Kv.Node.Storage.Values;
 using Message = Kv.Core.Raft.Message;
-using Wire = Kv.Node.Protos.Raft;
+using Wire = Kv.Common.Protos.Raft;
 
 namespace Kv.Node.Peers.Etcd;
 

@@ -10,11 +10,11 @@ internal static class AuthCodec
 {
     public static (byte[] Key, byte[] Value) Encode(User user)
     {
-        var message = new Protos.User
+        var message = new Common.Protos.User
         {
             Name = ByteString.CopyFromUtf8(user.Name),
             Password = ByteString.CopyFromUtf8(user.PasswordHash),
-            Options = new Protos.UserAddOptions { NoPassword = !user.HasPassword },
+            Options = new Common.Protos.UserAddOptions { NoPassword = !user.HasPassword },
         };
         message.Roles.Add(user.Roles);
         return (Encoding.UTF8.GetBytes(user.Name), message.ToByteArray());
@@ -22,12 +22,12 @@ internal static class AuthCodec
 
     public static (byte[] Key, byte[] Value) Encode(Role role)
     {
-        var message = new Protos.Role { Name = ByteString.CopyFromUtf8(role.Name) };
+        var message = new Common.Protos.Role { Name = ByteString.CopyFromUtf8(role.Name) };
         foreach (var permission in role.Permissions)
         {
-            message.KeyPermission.Add(new Protos.Permission
+            message.KeyPermission.Add(new Common.Protos.Permission
             {
-                PermType = (Protos.Permission.Types.Type)permission.Kind,
+                PermType = (Common.Protos.Permission.Types.Type)permission.Kind,
                 Key = ByteString.CopyFrom(permission.Key),
                 RangeEnd = ByteString.CopyFrom(permission.RangeEnd),
             });
@@ -40,7 +40,7 @@ internal static class AuthCodec
     /// <exception cref="InvalidProtocolBufferException">The value is not a user.</exception>
     public static User DecodeUser(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
     {
-        var message = Protos.User.Parser.ParseFrom(value);
+        var message = Common.Protos.User.Parser.ParseFrom(value);
         var name = NameOf(key, message.Name);
         var hash = message.Options?.NoPassword == true ? "" : message.Password.ToStringUtf8();
         return new User(name, hash, [.. message.Roles.Distinct().Order(StringComparer.Ordinal)]);
@@ -51,11 +51,11 @@ internal static class AuthCodec
     /// <exception cref="InvalidProtocolBufferException">The value is not a role.</exception>
     public static Role DecodeRole(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
     {
-        var message = Protos.Role.Parser.ParseFrom(value);
+        var message = Common.Protos.Role.Parser.ParseFrom(value);
         return new Role(NameOf(key, message.Name), [.. message.KeyPermission.Select(Decode)]);
     }
 
-    private static Permission Decode(Protos.Permission permission) =>
+    private static Permission Decode(Common.Protos.Permission permission) =>
         Enum.IsDefined(permission.PermType)
             ? new((PermissionKind)permission.PermType, permission.Key.ToByteArray(), permission.RangeEnd.ToByteArray())
             : throw new FormatException($"unknown permission type {(int)permission.PermType}");

@@ -2,10 +2,10 @@ using System.Buffers.Binary;
 using System.Globalization;
 using System.Text;
 using Google.Protobuf;
+using Kv.Common.Protos;
 using Kv.Core.Apply;
 using Kv.Core.Auth;
 using Kv.Core.Raft;
-using Kv.Node.Protos;
 
 namespace Kv.Node.Storage.EtcdFile;
 

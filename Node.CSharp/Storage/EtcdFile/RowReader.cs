@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using Google.Protobuf;
+using Kv.Common.Protos;
 using Kv.Core.Mvcc;
-using Kv.Node.Protos;
 using Kv.Node.Storage.Values;
 
 namespace Kv.Node.Storage.EtcdFile;

@@ -153,7 +153,7 @@ public sealed class WrongClockTests
     /// <summary>Returns the revision of a write, once the members have recorded its time.</summary>
     private long Write()
     {
-        var put = new Node.Protos.PutRequest { Key = Requests.Get("key").Key };
+        var put = new Common.Protos.PutRequest { Key = Requests.Get("key").Key };
         Call(services => services!.Kv.PutAsync(put, Core.Auth.Caller.Nobody, default).AsTask());
         Run(2);
         return _world.Observers.Ledger.Last;

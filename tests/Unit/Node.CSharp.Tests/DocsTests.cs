@@ -3,6 +3,7 @@ using System.Reflection;
 using System.Text;
 using System.Text.Json;
 using System.Text.RegularExpressions;
+using Kv.Common.Protos;
 using Kv.Node.Api.Auth;
 using Kv.Node.Api.Grpc;
 using Kv.Node.Api.Json;
@@ -10,10 +11,9 @@ using Kv.Node.Diagnostics;
 using Kv.Node.Hosting;
 using Kv.Node.Options;
 using Kv.Node.Protocol;
-using Kv.Node.Protos;
-using Kv.Node.Protos.Elections;
-using Kv.Node.Protos.Health;
-using Kv.Node.Protos.Locks;
+using Kv.Common.Protos.Elections;
+using Kv.Common.Protos.Health;
+using Kv.Common.Protos.Locks;
 using Kv.Node.Tests.Http;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
@@ -141,8 +141,8 @@ public sealed class DocsTests
     /// <summary>The methods declared in the protocol files.</summary>
     private static IEnumerable<string> DeclaredMethods() =>
         new[] { KV.Descriptor.File, V3LockReflection.Descriptor, V3ElectionReflection.Descriptor, HealthReflection.Descriptor }
-            .Append(Protos.Changes.ChangesReflection.Descriptor)
-            .Append(Protos.Secrets.SecretsReflection.Descriptor)
+            .Append(Common.Protos.Changes.ChangesReflection.Descriptor)
+            .Append(Common.Protos.Secrets.SecretsReflection.Descriptor)
             .SelectMany(static file => file.Services)
             .SelectMany(static service => service.Methods)
             .Select(static method => $"{method.Service.FullName}/{method.Name}");

@@ -1,6 +1,6 @@
 using Bench.Http2;
 using Google.Protobuf;
-using Kv.Node.Protos;
+using Kv.Common.Protos;
 
 namespace Bench.Loads;
 

@@ -1,7 +1,7 @@
 using Bench.Http2;
 using Bench.Loads;
 using Google.Protobuf;
-using Kv.Node.Protos.Locks;
+using Kv.Common.Protos.Locks;
 
 namespace Bench.Locks;
 

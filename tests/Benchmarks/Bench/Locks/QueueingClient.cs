@@ -1,7 +1,7 @@
 using Bench.Http2;
 using Bench.Loads;
 using Google.Protobuf;
-using Kv.Node.Protos;
+using Kv.Common.Protos;
 
 namespace Bench.Locks;
 

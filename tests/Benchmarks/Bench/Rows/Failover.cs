@@ -2,7 +2,7 @@ using System.Diagnostics;
 using Bench.Http2;
 using Bench.Loads;
 using Bench.Servers;
-using Kv.Node.Protos;
+using Kv.Common.Protos;
 
 namespace Bench.Rows;
 

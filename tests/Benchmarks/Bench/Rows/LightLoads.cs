@@ -1,7 +1,7 @@
 using Bench.Http2;
 using Bench.Loads;
 using Bench.Servers;
-using Kv.Node.Protos;
+using Kv.Common.Protos;
 
 namespace Bench.Rows;
 

@@ -3,7 +3,7 @@ using Bench.Http2;
 using Bench.Loads;
 using Bench.Locks;
 using Bench.Servers;
-using Kv.Node.Protos;
+using Kv.Common.Protos;
 
 namespace Bench.Rows;
 

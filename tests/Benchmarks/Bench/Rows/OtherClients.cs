@@ -7,7 +7,7 @@ using Bench.Loads;
 using Bench.Servers;
 using Google.Protobuf;
 using Harness;
-using Kv.Node.Protos;
+using Kv.Common.Protos;
 
 namespace Bench.Rows;
 

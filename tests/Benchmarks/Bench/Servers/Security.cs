@@ -2,7 +2,7 @@ using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
 using Bench.Http2;
 using Harness;
-using Kv.Node.Protos;
+using Kv.Common.Protos;
 
 namespace Bench.Servers;
 

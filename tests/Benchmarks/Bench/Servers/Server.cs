@@ -5,7 +5,7 @@ using System.Runtime.InteropServices;
 using Bench.Http2;
 using Bench.Loads;
 using Harness;
-using Kv.Node.Protos;
+using Kv.Common.Protos;
 
 namespace Bench.Servers;
 

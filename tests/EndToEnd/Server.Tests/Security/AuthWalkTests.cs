@@ -13,7 +13,7 @@ using V3Electionpb;
 using V3Lockpb;
 using Xunit;
 using Xunit.Abstractions;
-using Protos = Own::Kv.Node.Protos;
+using Protos = Own::Kv.Common.Protos;
 
 namespace ServerTests;
 

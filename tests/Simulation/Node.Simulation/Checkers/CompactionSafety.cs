@@ -1,5 +1,5 @@
 // After an acknowledged compaction, no read below its revision succeeds.
-using Kv.Node.Protos;
+using Kv.Common.Protos;
 using Kv.Simulation.Network;
 using Kv.Simulation.Workload;
 

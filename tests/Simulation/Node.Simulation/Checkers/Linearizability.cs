@@ -1,6 +1,6 @@
 using Google.Protobuf;
-using Kv.Node.Protos;
-using Kv.Node.Protos.Changes;
+using Kv.Common.Protos;
+using Kv.Common.Protos.Changes;
 using Kv.Node.Storage.Values;
 using Kv.Simulation.Network;
 using Kv.Simulation.Workload;

@@ -1,7 +1,7 @@
-using Kv.Node.Protos;
+using Kv.Common.Protos;
 using Kv.Node.Storage.Values;
 using Kv.Simulation.Workload;
-using Event = Kv.Node.Protos.Event;
+using Event = Kv.Common.Protos.Event;
 using Row = Kv.Core.Mvcc.Row;
 
 namespace Kv.Simulation.Checkers;

@@ -4,7 +4,7 @@ using Kv.Core.Apply;
 using Kv.Core.Raft;
 using Kv.Node.Peers.Etcd;
 using Kv.Simulation.Cluster;
-using Wire = Kv.Node.Protos.Raft;
+using Wire = Kv.Common.Protos.Raft;
 
 namespace Kv.Simulation.Network;
 

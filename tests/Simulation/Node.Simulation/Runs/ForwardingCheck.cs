@@ -1,8 +1,8 @@
 using Google.Protobuf;
+using Kv.Common.Protos;
 using Kv.Core.Auth;
 using Kv.Node.Protocol;
-using Kv.Node.Protos;
-using Kv.Node.Protos.Changes;
+using Kv.Common.Protos.Changes;
 using Kv.Simulation.Cluster;
 using Kv.Simulation.Faults;
 using Kv.Simulation.Network;

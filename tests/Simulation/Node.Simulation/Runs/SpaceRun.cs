@@ -1,6 +1,6 @@
 using Google.Protobuf;
+using Kv.Common.Protos;
 using Kv.Node.Protocol;
-using Kv.Node.Protos;
 using Kv.Simulation.Cluster;
 using Kv.Simulation.Network;
 using Kv.Simulation.Time;

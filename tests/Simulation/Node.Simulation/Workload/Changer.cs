@@ -1,9 +1,9 @@
 using Google.Protobuf;
 using Grpc.Core;
+using Kv.Common.Protos;
 using Kv.Core.Auth;
 using Kv.Node.Protocol;
-using Kv.Node.Protos;
-using Kv.Node.Protos.Changes;
+using Kv.Common.Protos.Changes;
 using Kv.Simulation.Checkers;
 using Kv.Simulation.Cluster;
 using Kv.Simulation.Network;

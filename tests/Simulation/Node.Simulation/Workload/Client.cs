@@ -1,8 +1,8 @@
 using Google.Protobuf;
+using Kv.Common.Protos;
 using Kv.Core.Auth;
 using Kv.Node.Platform;
 using Kv.Node.Protocol;
-using Kv.Node.Protos;
 using Kv.Simulation.Cluster;
 using Kv.Simulation.Network;
 using Kv.Simulation.Time;

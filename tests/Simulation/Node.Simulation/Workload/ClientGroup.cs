@@ -1,4 +1,4 @@
-using Kv.Node.Protos;
+using Kv.Common.Protos;
 using Kv.Simulation.Checkers;
 using Kv.Simulation.Cluster;
 

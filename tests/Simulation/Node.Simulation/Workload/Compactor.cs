@@ -1,5 +1,5 @@
 // Compacts from time to time, up to a revision it has seen.
-using Kv.Node.Protos;
+using Kv.Common.Protos;
 using Kv.Simulation.Cluster;
 using Kv.Simulation.Time;
 

@@ -1,6 +1,6 @@
 // The requests that clients send.
 using Google.Protobuf;
-using Kv.Node.Protos;
+using Kv.Common.Protos;
 
 namespace Kv.Simulation.Workload;
 

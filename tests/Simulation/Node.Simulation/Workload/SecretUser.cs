@@ -1,8 +1,8 @@
 using Google.Protobuf;
+using Kv.Common.Protos;
 using Kv.Core.Auth;
 using Kv.Core.Secrets;
-using Kv.Node.Protos;
-using Kv.Node.Protos.Secrets;
+using Kv.Common.Protos.Secrets;
 using Kv.Simulation.Checkers;
 using Kv.Simulation.Cluster;
 using Kv.Simulation.Time;

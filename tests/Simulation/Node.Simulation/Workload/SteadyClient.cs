@@ -1,5 +1,5 @@
+using Kv.Common.Protos;
 using Kv.Core.Auth;
-using Kv.Node.Protos;
 using Kv.Simulation.Cluster;
 using Kv.Simulation.Network;
 using Kv.Simulation.Time;

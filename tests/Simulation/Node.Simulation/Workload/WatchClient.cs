@@ -1,5 +1,5 @@
 // Watches keys through any member, and resumes after a broken connection.
-using Kv.Node.Protos;
+using Kv.Common.Protos;
 using Kv.Simulation.Cluster;
 using Kv.Simulation.Time;
 

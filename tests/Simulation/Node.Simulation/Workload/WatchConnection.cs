@@ -1,7 +1,7 @@
 using Grpc.Core;
+using Kv.Common.Protos;
 using Kv.Node.Api.Auth;
 using Kv.Node.Api.Watch;
-using Kv.Node.Protos;
 using Kv.Node.Storage.Values;
 using Kv.Simulation.Cluster;
 using Kv.Simulation.Network;

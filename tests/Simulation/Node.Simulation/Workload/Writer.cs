@@ -1,5 +1,5 @@
 // Reads and writes a few keys, one operation after another, through any member.
-using Kv.Node.Protos;
+using Kv.Common.Protos;
 using Kv.Simulation.Cluster;
 using Kv.Simulation.Network;
 

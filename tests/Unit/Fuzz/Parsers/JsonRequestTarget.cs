@@ -1,10 +1,10 @@
 using System.Buffers;
 using Google.Protobuf;
 using Google.Protobuf.Reflection;
+using Kv.Common.Protos;
 using Kv.Node.Api.Json;
-using Kv.Node.Protos;
-using Kv.Node.Protos.Elections;
-using Kv.Node.Protos.Locks;
+using Kv.Common.Protos.Elections;
+using Kv.Common.Protos.Locks;
 
 namespace Fuzz.Parsers;
 

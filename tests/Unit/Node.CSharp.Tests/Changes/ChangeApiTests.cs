@@ -3,12 +3,12 @@ using System.IO.Pipelines;
 using System.Text.Json.Nodes;
 using Google.Protobuf;
 using Grpc.Core;
-using Kv.Node.Protos;
-using Kv.Node.Protos.Changes;
+using Kv.Common.Protos;
+using Kv.Common.Protos.Changes;
 using Kv.Node.Tests.Http;
 using Xunit;
 using static Kv.Node.Tests.Grpc.Requests;
-using ChangesClient = Kv.Node.Protos.Changes.Changes.ChangesClient;
+using ChangesClient = Kv.Common.Protos.Changes.Changes.ChangesClient;
 
 namespace Kv.Node.Tests.Changes;
 

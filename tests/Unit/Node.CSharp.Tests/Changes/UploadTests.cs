@@ -4,14 +4,14 @@ using System.Net.Sockets;
 using System.Text;
 using Google.Protobuf;
 using Grpc.Core;
+using Kv.Common.Protos;
 using Kv.Node.Protocol;
-using Kv.Node.Protos;
-using Kv.Node.Protos.Changes;
+using Kv.Common.Protos.Changes;
 using Kv.Node.Tests.Http;
 using Xunit;
 using static Kv.Node.Tests.Grpc.Requests;
-using AuthClient = Kv.Node.Protos.Auth.AuthClient;
-using ChangesClient = Kv.Node.Protos.Changes.Changes.ChangesClient;
+using AuthClient = Kv.Common.Protos.Auth.AuthClient;
+using ChangesClient = Kv.Common.Protos.Changes.Changes.ChangesClient;
 
 namespace Kv.Node.Tests.Changes;
 

@@ -1,14 +1,14 @@
 using Google.Protobuf;
 using Grpc.Core;
+using Kv.Common.Protos;
 using Kv.Node.Protocol;
-using Kv.Node.Protos;
-using Kv.Node.Protos.Changes;
+using Kv.Common.Protos.Changes;
 using Kv.Node.Tests.Http;
 using Xunit;
 using static Kv.Node.Tests.Grpc.Requests;
-using AuthClient = Kv.Node.Protos.Auth.AuthClient;
-using ChangesClient = Kv.Node.Protos.Changes.Changes.ChangesClient;
-using WatchClient = Kv.Node.Protos.Watch.WatchClient;
+using AuthClient = Kv.Common.Protos.Auth.AuthClient;
+using ChangesClient = Kv.Common.Protos.Changes.Changes.ChangesClient;
+using WatchClient = Kv.Common.Protos.Watch.WatchClient;
 
 namespace Kv.Node.Tests.Changes;
 

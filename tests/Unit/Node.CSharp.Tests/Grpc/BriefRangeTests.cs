@@ -1,9 +1,9 @@
 using Google.Protobuf;
+using Kv.Common.Protos;
 using Kv.Core.Auth;
 using Kv.Node.Api.Kv;
 using Kv.Node.Hosting;
 using Kv.Node.Platform.Threads;
-using Kv.Node.Protos;
 using Kv.Node.Tests.Http;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;

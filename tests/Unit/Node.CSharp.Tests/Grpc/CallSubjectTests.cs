@@ -4,8 +4,8 @@ using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Google.Protobuf;
+using Kv.Common.Protos;
 using Kv.Node.Api.Grpc;
-using Kv.Node.Protos;
 using Xunit;
 
 namespace Kv.Node.Tests.Grpc;

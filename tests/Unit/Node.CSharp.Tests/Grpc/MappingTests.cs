@@ -1,16 +1,16 @@
 using System.Runtime.InteropServices;
 using Google.Protobuf;
+using Kv.Common.Protos;
 using Kv.Core.Mvcc;
 using Kv.Node.Api.Kv;
 using Kv.Node.Api.Responses;
-using Kv.Node.Protos;
 using Kv.Node.Storage.Values;
 using Kv.Node.Tests.Watch;
 using Xunit;
 using static Kv.Node.Tests.Grpc.Requests;
-using Compare = Kv.Node.Protos.Compare;
-using RangeRequest = Kv.Node.Protos.RangeRequest;
-using TxnRequest = Kv.Node.Protos.TxnRequest;
+using Compare = Kv.Common.Protos.Compare;
+using RangeRequest = Kv.Common.Protos.RangeRequest;
+using TxnRequest = Kv.Common.Protos.TxnRequest;
 
 namespace Kv.Node.Tests.Grpc;
 
@@ -51,7 +51,7 @@ public sealed class MappingTests
     [Fact]
     public void A_put_keeps_every_field_and_copies_no_bytes()
     {
-        var request = new Protos.PutRequest
+        var request = new Common.Protos.PutRequest
         {
             Key = Text("a"),
             Value = Text("v"),
@@ -59,7 +59,7 @@ public sealed class MappingTests
             PrevKv = true,
         };
         var mapped = KvMessages.ToCore(request);
-        var ignoring = KvMessages.ToCore(new Protos.PutRequest { Key = Text("a"), IgnoreLease = true, IgnoreValue = true });
+        var ignoring = KvMessages.ToCore(new Common.Protos.PutRequest { Key = Text("a"), IgnoreLease = true, IgnoreValue = true });
 
         Assert.Equal((7, true, false, false), (mapped.Lease, mapped.PreviousWanted, mapped.IgnoreLease, mapped.IgnoreValue));
         Assert.Equal((0, false, true, true), (ignoring.Lease, ignoring.PreviousWanted, ignoring.IgnoreLease, ignoring.IgnoreValue));

@@ -1,8 +1,8 @@
 using System.Buffers;
 using System.Text;
 using Google.Protobuf;
+using Kv.Common.Protos;
 using Kv.Node.Api.Kv;
-using Kv.Node.Protos;
 using Xunit;
 using static Kv.Node.Tests.Grpc.Requests;
 

@@ -1,6 +1,6 @@
 using Google.Protobuf;
+using Kv.Common.Protos;
 using Kv.Node.Api.Kv;
-using Kv.Node.Protos;
 using Xunit;
 
 namespace Kv.Node.Tests.Grpc;

@@ -1,5 +1,5 @@
 using Google.Protobuf;
-using Kv.Node.Protos;
+using Kv.Common.Protos;
 
 namespace Kv.Node.Tests.Grpc;
 

@@ -1,5 +1,6 @@
 using System.Security.Cryptography.X509Certificates;
 using Google.Protobuf;
+using Kv.Common.Protos;
 using Kv.Node.Api.Auth;
 using Kv.Node.Api.Grpc;
 using Kv.Node.Hosting;
@@ -7,7 +8,6 @@ using Kv.Node.Options;
 using Kv.Node.Platform;
 using Kv.Node.Platform.Threads;
 using Kv.Node.Protocol;
-using Kv.Node.Protos;
 using Kv.Node.Tests.Http;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;

@@ -1,6 +1,6 @@
+using Kv.Common.Protos;
 using Kv.Node.Api.Kv;
 using Kv.Node.Protocol;
-using Kv.Node.Protos;
 using Xunit;
 using static Kv.Node.Tests.Grpc.Requests;
 

@@ -1,7 +1,7 @@
 using Grpc.Core;
-using Kv.Node.Protos.Health;
+using Kv.Common.Protos.Health;
 using Xunit;
-using ServingStatus = Kv.Node.Protos.Health.HealthCheckResponse.Types.ServingStatus;
+using ServingStatus = Kv.Common.Protos.Health.HealthCheckResponse.Types.ServingStatus;
 
 namespace Kv.Node.Tests.Http;
 

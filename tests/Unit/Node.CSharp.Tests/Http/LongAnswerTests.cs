@@ -2,7 +2,7 @@ using System.Net.Sockets;
 using System.Text;
 using Google.Protobuf;
 using Grpc.Core;
-using Kv.Node.Protos;
+using Kv.Common.Protos;
 using Xunit;
 
 namespace Kv.Node.Tests.Http;
@@ -67,7 +67,7 @@ public sealed class LongAnswerTests(NodeFixture fixture) : IClassFixture<NodeFix
     [Fact]
     public async Task A_stream_of_requests_may_be_of_any_length()
     {
-        using var call = new Protos.Watch.WatchClient(_node.Channel).Watch();
+        using var call = new Common.Protos.Watch.WatchClient(_node.Channel).Watch();
         var key = ByteString.CopyFrom(new byte[1_000_000]);
         for (var i = 0; i < 8; i++)
         {

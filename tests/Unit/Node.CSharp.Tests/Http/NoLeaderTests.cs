@@ -1,5 +1,5 @@
 using Grpc.Core;
-using Kv.Node.Protos;
+using Kv.Common.Protos;
 using Xunit;
 using static Kv.Node.Tests.Grpc.Requests;
 

@@ -1,6 +1,6 @@
 using Google.Protobuf;
 using Grpc.Core;
-using Kv.Node.Protos;
+using Kv.Common.Protos;
 using Xunit;
 using static Kv.Node.Tests.Grpc.Requests;
 

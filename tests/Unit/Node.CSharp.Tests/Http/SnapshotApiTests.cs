@@ -2,7 +2,7 @@ using System.Security.Cryptography;
 using System.Text.Json;
 using Google.Protobuf;
 using Grpc.Core;
-using Kv.Node.Protos;
+using Kv.Common.Protos;
 using Kv.Node.Tests.Storage.EtcdFile;
 using Xunit;
 

@@ -1,8 +1,8 @@
 using System.Buffers;
 using System.Text;
 using Google.Protobuf;
+using Kv.Common.Protos;
 using Kv.Node.Api.Json;
-using Kv.Node.Protos;
 using Xunit;
 
 namespace Kv.Node.Tests.Json;

@@ -1,9 +1,9 @@
 using System.Net;
 using Google.Protobuf;
 using Grpc.Core;
+using Kv.Common.Protos;
 using Kv.Node.Api.Grpc;
 using Kv.Node.Diagnostics;
-using Kv.Node.Protos;
 using Kv.Node.Tests.Http;
 using Xunit;
 using static Kv.Node.Tests.Grpc.Requests;

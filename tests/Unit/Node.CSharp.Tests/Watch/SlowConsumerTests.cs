@@ -1,7 +1,7 @@
 using Google.Protobuf;
+using Kv.Common.Protos;
 using Kv.Core.Mvcc;
 using Kv.Node.Api.Watch;
-using Kv.Node.Protos;
 using Xunit;
 
 namespace Kv.Node.Tests.Watch;

@@ -1,6 +1,6 @@
 using System.Threading.Channels;
 using Grpc.Core;
-using Kv.Node.Protos;
+using Kv.Common.Protos;
 
 namespace Kv.Node.Tests.Watch;
 

@@ -1,8 +1,8 @@
+using Kv.Common.Protos;
 using Kv.Node.Api.Responses;
 using Kv.Node.Api.Watch;
 using Kv.Node.Diagnostics;
 using Kv.Node.Platform;
-using Kv.Node.Protos;
 using Xunit;
 
 namespace Kv.Node.Tests.Watch;

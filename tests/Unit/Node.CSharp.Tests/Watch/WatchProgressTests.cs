@@ -1,5 +1,5 @@
+using Kv.Common.Protos;
 using Kv.Node.Api.Watch;
-using Kv.Node.Protos;
 using Xunit;
 
 namespace Kv.Node.Tests.Watch;

@@ -1,8 +1,8 @@
 using System.Threading.Channels;
 using Google.Protobuf;
+using Kv.Common.Protos;
 using Kv.Node.Api.Auth;
 using Kv.Node.Api.Watch;
-using Kv.Node.Protos;
 using Xunit;
 
 namespace Kv.Node.Tests.Watch;

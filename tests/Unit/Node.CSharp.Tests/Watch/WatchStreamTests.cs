@@ -1,9 +1,9 @@
 using System.Threading.Channels;
 using Google.Protobuf;
+using Kv.Common.Protos;
 using Kv.Core.Mvcc;
 using Kv.Node.Api.Auth;
 using Kv.Node.Api.Watch;
-using Kv.Node.Protos;
 using Kv.Node.Storage.Values;
 using Xunit;
 using PutRequest = Kv.Core.Mvcc.PutRequest;

@@ -1,7 +1,7 @@
 using Google.Protobuf;
-using Kv.Node.Protos;
-using Kv.Node.Protos.Changes;
-using Kind = Kv.Node.Protos.Permission.Types.Type;
+using Kv.Common.Protos;
+using Kv.Common.Protos.Changes;
+using Kind = Kv.Common.Protos.Permission.Types.Type;
 
 namespace Kv.Node.Tests.Auth.Permissions;
 

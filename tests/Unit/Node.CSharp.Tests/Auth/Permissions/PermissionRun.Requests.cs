@@ -4,11 +4,11 @@ using System.Net.Http.Json;
 using System.Text.Json.Nodes;
 using Google.Protobuf;
 using Grpc.Core;
-using Kv.Node.Protos;
-using Kv.Node.Protos.Changes;
-using Kv.Node.Protos.Elections;
-using Kv.Node.Protos.Locks;
-using Kv.Node.Protos.Secrets;
+using Kv.Common.Protos;
+using Kv.Common.Protos.Changes;
+using Kv.Common.Protos.Elections;
+using Kv.Common.Protos.Locks;
+using Kv.Common.Protos.Secrets;
 using Xunit;
 using static Kv.Node.Tests.Grpc.Requests;
 

@@ -1,7 +1,7 @@
 using System.Collections;
 using Google.Protobuf;
 using Grpc.Core;
-using Kv.Node.Protos;
+using Kv.Common.Protos;
 using Kv.Node.Tests.Http;
 using Xunit;
 using static Kv.Node.Tests.Grpc.Requests;

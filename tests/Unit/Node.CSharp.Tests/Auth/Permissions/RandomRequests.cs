@@ -1,6 +1,6 @@
 using Google.Protobuf;
-using Kv.Node.Protos;
-using Kv.Node.Protos.Changes;
+using Kv.Common.Protos;
+using Kv.Common.Protos.Changes;
 using static Kv.Node.Tests.Grpc.Requests;
 
 namespace Kv.Node.Tests.Auth.Permissions;
@@ -45,7 +45,7 @@ internal sealed class RandomRequests(Random random, PermissionModel model)
         if (OneIn(10))
         {
             // With all keys readable or all keys writable, only the checks of the other kind decide.
-            var kind = OneOf(Protos.Permission.Types.Type.Read, Protos.Permission.Types.Type.Write);
+            var kind = OneOf(Common.Protos.Permission.Types.Type.Read, Common.Protos.Permission.Types.Type.Write);
             return new() { PermType = kind, Key = Text("\0"), RangeEnd = Text("\0") };
         }
 
@@ -161,11 +161,11 @@ internal sealed class RandomRequests(Random random, PermissionModel model)
     {
         var (key, end) = AnyInterval();
         var compare = OneOf<Compare>(
-            new() { Target = Protos.Compare.Types.CompareTarget.Version, Version = 1 },
-            new() { Target = Protos.Compare.Types.CompareTarget.Create, CreateRevision = 0 },
-            new() { Target = Protos.Compare.Types.CompareTarget.Mod, ModRevision = 0 },
-            new() { Target = Protos.Compare.Types.CompareTarget.Value, Value = Value() },
-            new() { Target = Protos.Compare.Types.CompareTarget.Lease, Lease = Lease() });
+            new() { Target = Common.Protos.Compare.Types.CompareTarget.Version, Version = 1 },
+            new() { Target = Common.Protos.Compare.Types.CompareTarget.Create, CreateRevision = 0 },
+            new() { Target = Common.Protos.Compare.Types.CompareTarget.Mod, ModRevision = 0 },
+            new() { Target = Common.Protos.Compare.Types.CompareTarget.Value, Value = Value() },
+            new() { Target = Common.Protos.Compare.Types.CompareTarget.Lease, Lease = Lease() });
         (compare.Key, compare.RangeEnd) = (key, end);
         compare.Result = Any<Compare.Types.CompareResult>();
         return compare;

@@ -1,8 +1,8 @@
 using Google.Protobuf;
 using Grpc.Core;
 using Grpc.Core.Interceptors;
-using Kv.Node.Protos;
-using Kv.Node.Protos.Elections;
+using Kv.Common.Protos;
+using Kv.Common.Protos.Elections;
 using Kv.Node.Tests.Http;
 
 namespace Kv.Node.Tests.Auth.Permissions;
@@ -16,17 +16,17 @@ internal sealed class Session(RunningNode node, string? token) : Interceptor
 
     public KV.KVClient Keys => new(Invoker);
 
-    public Protos.Changes.Changes.ChangesClient Changes => new(Invoker);
+    public Common.Protos.Changes.Changes.ChangesClient Changes => new(Invoker);
 
-    public Protos.Secrets.Secrets.SecretsClient Secrets => new(Invoker);
+    public Common.Protos.Secrets.Secrets.SecretsClient Secrets => new(Invoker);
 
     public Lease.LeaseClient Leases => new(Invoker);
 
-    public Protos.Watch.WatchClient Watches => new(Invoker);
+    public Common.Protos.Watch.WatchClient Watches => new(Invoker);
 
-    public Protos.Auth.AuthClient Users => new(Invoker);
+    public Common.Protos.Auth.AuthClient Users => new(Invoker);
 
-    public Protos.Locks.Lock.LockClient Locks => new(Invoker);
+    public Common.Protos.Locks.Lock.LockClient Locks => new(Invoker);
 
     public Election.ElectionClient Elections => new(Invoker);
 

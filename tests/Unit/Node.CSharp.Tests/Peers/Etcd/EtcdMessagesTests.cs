@@ -5,11 +5,11 @@ using Kv.Core.Auth;
 using Kv.Core.Mvcc;
 using Kv.Core.Raft;
 using Kv.Node.Peers.Etcd;
-using Kv.Node.Protos.Raft;
+using Kv.Common.Protos.Raft;
 using Xunit;
 using Entry = Kv.Core.Raft.Entry;
 using Message = Kv.Core.Raft.Message;
-using Wire = Kv.Node.Protos.Raft;
+using Wire = Kv.Common.Protos.Raft;
 
 namespace Kv.Node.Tests.Peers.Etcd;
 

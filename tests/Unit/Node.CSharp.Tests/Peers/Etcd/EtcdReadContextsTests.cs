@@ -4,7 +4,7 @@ using Kv.Node.Peers;
 using Kv.Node.Peers.Etcd;
 using Microsoft.AspNetCore.Http;
 using Xunit;
-using Wire = Kv.Node.Protos.Raft;
+using Wire = Kv.Common.Protos.Raft;
 
 namespace Kv.Node.Tests.Peers.Etcd;
 

@@ -5,7 +5,7 @@ using Kv.Core.Raft;
 using Kv.Core.Rules;
 using Kv.Node.Peers.Etcd;
 using Xunit;
-using Wire = Kv.Node.Protos.Raft;
+using Wire = Kv.Common.Protos.Raft;
 
 namespace Kv.Node.Tests.Peers.Etcd;
 

@@ -7,10 +7,10 @@ using Kv.Core.Apply;
 using Kv.Core.Raft;
 using Kv.Node.Peers;
 using Kv.Node.Peers.Etcd;
-using Kv.Node.Protos.Raft;
+using Kv.Common.Protos.Raft;
 using Xunit;
 using Message = Kv.Core.Raft.Message;
-using Wire = Kv.Node.Protos.Raft;
+using Wire = Kv.Common.Protos.Raft;
 
 namespace Kv.Node.Tests.Peers.Etcd;
 

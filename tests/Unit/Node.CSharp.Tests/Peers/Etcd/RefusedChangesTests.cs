@@ -2,7 +2,7 @@ using Google.Protobuf;
 using Kv.Core.Apply;
 using Kv.Core.Raft;
 using Kv.Core.Rules;
-using Kv.Node.Protos.Raft;
+using Kv.Common.Protos.Raft;
 using Xunit;
 using Entry = Kv.Core.Raft.Entry;
 using Message = Kv.Core.Raft.Message;
