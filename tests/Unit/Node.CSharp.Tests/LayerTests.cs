@@ -6,9 +6,9 @@ namespace Kv.Node.Tests;
 
 /// <summary>Checks the dependencies between the folders of Node.CSharp: each may only use those above it in the list, so that the
 /// code can be read, changed and replaced from the top down.</summary>
-public sealed partial class RoomsTests
+public sealed partial class LayerTests
 {
-    private static readonly string[] Rooms =
+    private static readonly string[] Layers =
     [
         "Protocol", "Platform", "Options", "Diagnostics", "Net", "Storage", "Recording", "Engine", "Peers", "Api", "V2", "Console", "Hosting",
     ];
@@ -22,15 +22,15 @@ public sealed partial class RoomsTests
     private static readonly string Root = Path.Combine(DocsPage.Repository, "Node.CSharp");
 
     private static IEnumerable<string> Sources =>
-        Rooms.SelectMany(room => Directory.EnumerateFiles(Path.Combine(Root, room), "*.cs", SearchOption.AllDirectories));
+        Layers.SelectMany(layer => Directory.EnumerateFiles(Path.Combine(Root, layer), "*.cs", SearchOption.AllDirectories));
 
     [Fact]
-    public void A_room_uses_only_those_above_it() => RequireNone(
+    public void A_layer_uses_only_those_above_it() => RequireNone(
         from file in Sources
-        let room = Array.IndexOf(Rooms, RoomOf(file))
+        let layer = Array.IndexOf(Layers, LayerOf(file))
         from Match use in OwnNamespace().Matches(Comment().Replace(File.ReadAllText(file), ""))
-        where Array.IndexOf(Rooms, use.Groups[1].Value) > room
-        select $"{Path.GetRelativePath(Root, file)} is in {Rooms[room]} and uses {use.Value}, which comes after it");
+        where Array.IndexOf(Layers, use.Groups[1].Value) > layer
+        select $"{Path.GetRelativePath(Root, file)} is in {Layers[layer]} and uses {use.Value}, which comes after it");
 
     [Fact]
     public void A_subsystem_of_the_engine_uses_only_those_before_it() => RequireNone(
@@ -54,12 +54,12 @@ public sealed partial class RoomsTests
         select $"{Path.GetRelativePath(Root, file)} is not in the namespace Kv.Node.{folder}");
 
     [Fact]
-    public void Every_folder_with_code_is_a_room() => RequireNone(
+    public void Every_folder_with_code_is_a_layer() => RequireNone(
         Directory.EnumerateFiles(Root, "*.cs", SearchOption.AllDirectories)
-            .Select(RoomOf)
-            .Where(room => room is not ("bin" or "obj" or "Program.cs"))
-            .Except(Rooms)
-            .Select(folder => $"{folder} is not in the list of rooms"));
+            .Select(LayerOf)
+            .Where(layer => layer is not ("bin" or "obj" or "Program.cs"))
+            .Except(Layers)
+            .Select(folder => $"{folder} is not in the list of layers"));
 
     [Fact]
     public void The_HTTP2_server_knows_nothing_about_gRPC() => RequireNone(
@@ -70,7 +70,7 @@ public sealed partial class RoomsTests
     private static void RequireNone(IEnumerable<string> faults) =>
         Assert.True(!faults.Any(), string.Join(Environment.NewLine, faults.Distinct()));
 
-    private static string RoomOf(string file) => Path.GetRelativePath(Root, file).Split(Path.DirectorySeparatorChar)[0];
+    private static string LayerOf(string file) => Path.GetRelativePath(Root, file).Split(Path.DirectorySeparatorChar)[0];
 
     [GeneratedRegex(@"\bKv\.Node\.(\w+)")]
     private static partial Regex OwnNamespace();

@@ -6,24 +6,24 @@ using PSModule.Tests.Hosting;
 
 namespace PSModule.Tests.Surface;
 
-public sealed partial class RoomsTests
+public sealed partial class LayerTests
 {
-    private static readonly string[] Rooms = ["Errors", "Client", "Model", "Local", "Remote", "Provider", "Commands"];
+    private static readonly string[] Layers = ["Errors", "Client", "Model", "Local", "Remote", "Provider", "Commands"];
 
     private static readonly string Root = Commands.Source("PSModule");
 
     [Fact]
-    public void A_room_uses_only_those_above_it() => Assert.Empty(
-        from file in Rooms.SelectMany(static room => Directory.EnumerateFiles(Path.Combine(Root, room), "*.cs", SearchOption.AllDirectories))
+    public void A_layer_uses_only_those_above_it() => Assert.Empty(
+        from file in Layers.SelectMany(static layer => Directory.EnumerateFiles(Path.Combine(Root, layer), "*.cs", SearchOption.AllDirectories))
         let path = Path.GetRelativePath(Root, file)
-        let room = Array.IndexOf(Rooms, path.Split(Path.DirectorySeparatorChar)[0])
+        let layer = Array.IndexOf(Layers, path.Split(Path.DirectorySeparatorChar)[0])
         from Match use in NamespaceOfOurs().Matches(File.ReadAllText(file))
-        where Array.IndexOf(Rooms, use.Groups[1].Value) > room
+        where Array.IndexOf(Layers, use.Groups[1].Value) > layer
         select $"{path} uses {use.Value}, which comes after it");
 
     [Fact]
-    public void Every_folder_with_code_is_a_room() => Assert.Equal(
-        Rooms.Order(StringComparer.Ordinal),
+    public void Every_folder_with_code_is_a_layer() => Assert.Equal(
+        Layers.Order(StringComparer.Ordinal),
         from folder in Directory.EnumerateDirectories(Root)
         let name = Path.GetFileName(folder)
         where name is not ("bin" or "obj" or "Properties" or "Help" or "Formats") && Directory.EnumerateFiles(folder, "*.cs", SearchOption.AllDirectories).Any()
