@@ -236,7 +236,7 @@ module internal AuthEdit =
             refused StoreError.AuthNotEnabled state
         elif state.IsTokenEnded(token.User, token.Digest) then
             refused StoreError.None state
-        elif EndedTokens.hasRoom token.User ended then
+        elif EndedTokens.hasSpace token.User ended then
             struct (StoreError.None, withEnded (EndedTokens.add ended token) state)
         else
             refused StoreError.InvalidAuthManagement state

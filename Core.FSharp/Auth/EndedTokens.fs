@@ -36,7 +36,7 @@ module internal EndedTokens =
         |> Map.map (fun _ -> Map.filter (fun _ expiry -> expiry >= now - MarginSeconds))
         |> Map.filter (fun _ tokens -> not tokens.IsEmpty)
 
-    let hasRoom (user: string) (ended: EndedTokens) : bool =
+    let hasSpace (user: string) (ended: EndedTokens) : bool =
         (ofUser user ended).Count < PerUserMax
         && Seq.sumBy Map.count ended.Values < CountMax
 

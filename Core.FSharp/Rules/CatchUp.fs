@@ -26,7 +26,7 @@ type EntryRequest
     member _.LastTerm: Term = raft.TermAt raft.LastSettled
 
     /// True if another entry fits after these. An entry takes about 128 bytes of memory without its data.
-    member _.HasRoom(count: int, dataBytes: int64) =
+    member _.HasSpace(count: int, dataBytes: int64) =
         dataBytes + 128L * int64 count < bytesMax
 
     /// The append with the entries, which are all committed. Without any, it only causes a response.

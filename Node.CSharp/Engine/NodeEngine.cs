@@ -75,7 +75,7 @@ internal sealed class NodeEngine : IAsyncDisposable
         _membership = new(Context, storage, network, peers, _pipeline, _replication, Leases, _quotas.Members);
         Secrets = new SecretSubsystem(Context, storage.DataKeys, network, _replication, ChangeSupport).Keeper;
         Joins = new(Context, network, peers, _replication, Membership);
-        _integrity = new(Context, network, _pipeline, _replication, Transfer, _quotas.Rooms);
+        _integrity = new(Context, network, _pipeline, _replication, Transfer, _quotas.Capacities);
         Priorities =
             new PrioritySubsystem(Context, network, _pipeline, _replication, Transfer, Health).Members;
         _etcd = new(Context, network, _pipeline, _replication, _membership, _quotas.Members, Hashes);

@@ -42,7 +42,7 @@ internal sealed partial class DescriptorReserve
     /// <summary>True if another connection would leave the reserve free. The system always assigns the lowest free descriptor, so
     /// its number shows how many are in use.</summary>
     /// <param name="any">Any open descriptor.</param>
-    public bool HasRoom(SafeHandle any)
+    public bool HasSpace(SafeHandle any)
     {
         using var next = Duplicate(any);
         return !next.IsInvalid && next.DangerousGetHandle() < _usedMax;

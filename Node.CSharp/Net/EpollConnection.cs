@@ -13,7 +13,7 @@ namespace Kv.Node.Net;
 internal sealed class EpollConnection : DefaultConnectionContext, IMemoryPoolFeature
 {
     /// <summary>Minimum size of a read buffer in bytes.</summary>
-    private const int RoomMin = 2048;
+    private const int BufferMin = 2048;
 
     private readonly Socket _socket;
     private readonly SocketEvents _events = new();
@@ -106,7 +106,7 @@ internal sealed class EpollConnection : DefaultConnectionContext, IMemoryPoolFea
         Memory<byte> room;
         do
         {
-            room = _received.Writer.GetMemory(RoomMin);
+            room = _received.Writer.GetMemory(BufferMin);
             count = _socket.Receive(room.Span, SocketFlags.None, out var error);
             if (error == SocketError.WouldBlock)
             {

@@ -52,7 +52,7 @@ internal sealed class EpollTransport(
             {
                 try
                 {
-                    if (!reserve.HasRoom(socket.SafeHandle))
+                    if (!reserve.HasSpace(socket.SafeHandle))
                     {
                         await PauseAsync(reserve.Shortage, cancellationToken);
                     }

@@ -82,8 +82,8 @@ internal sealed class SnapshotSender(
 
     /// <summary>Returns the values that a peer has; null if it does not respond.</summary>
     private static async Task<KnownValues?> ValuesOfAsync(PeerClient questions, PeerAddress peer, CancellationToken token) =>
-        await questions.AskAsync(peer, PeerCatalog.Room, NoQuery.Value, token) is { Value: { } room }
-            ? new(room.Revision, (await questions.AskAsync(peer, PeerCatalog.Position, NoQuery.Value, token)).Value?.Received)
+        await questions.AskAsync(peer, PeerCatalog.Capacity, NoQuery.Value, token) is { Value: { } capacity }
+            ? new(capacity.Revision, (await questions.AskAsync(peer, PeerCatalog.Position, NoQuery.Value, token)).Value?.Received)
             : null;
 
     /// <summary>False once the receiver would ignore the snapshot, or is no longer a member.</summary>

@@ -35,7 +35,7 @@ internal sealed class DiskFailureException(string operation, string path, Except
 
     /// <summary>Whether the disk or a quota had no space left: ENOSPC and EDQUOT (Linux, macOS), or their Windows
     /// equivalents.</summary>
-    public bool IsForWantOfRoom { get; } = cause is IOException
+    public bool IsOutOfSpace { get; } = cause is IOException
         && cause.HResult is 28 or 122 or 69 or unchecked((int)0x80070027) or unchecked((int)0x80070070) or unchecked((int)0x8007050F);
 
     /// <summary>Whether another program has the file open.</summary>
@@ -43,7 +43,7 @@ internal sealed class DiskFailureException(string operation, string path, Except
 
     /// <summary>Whether the operation may succeed later: there was no disk space, file descriptor (EMFILE, ENFILE) or
     /// memory (ENOMEM) left, or the file was in use.</summary>
-    public bool IsShortage => IsForWantOfRoom || IsInUse || InnerException is IOException { HResult: 24 or 23 or 12 };
+    public bool IsShortage => IsOutOfSpace || IsInUse || InnerException is IOException { HResult: 24 or 23 or 12 };
 
     /// <summary>Removes the path that .NET appends to the system's message.</summary>
     private static string ReasonOf(Exception cause, string path) => cause.Message.Replace($" : '{path}'", "", StringComparison.Ordinal);

@@ -49,7 +49,7 @@ internal sealed class RecordingFiles : IDisposable
         }
 
         _postponed.RemoveAll(_disk.DeleteUnlessInUse);
-        MakeRoom(SegmentBytes);
+        MakeSpace(SegmentBytes);
         var path = Path.Combine(_directory, RecordingFormat.NameOf(_next));
         _current = _disk.Create(path);
         _next++;
@@ -61,7 +61,7 @@ internal sealed class RecordingFiles : IDisposable
     /// <exception cref="DiskFailureException">The disk failed.</exception>
     public void Append(ReadOnlySpan<byte> bytes)
     {
-        MakeRoom(_length + bytes.Length);
+        MakeSpace(_length + bytes.Length);
         _current!.Write(bytes, _length);
         _length += bytes.Length;
     }
@@ -103,7 +103,7 @@ internal sealed class RecordingFiles : IDisposable
         _next = last + 1;
     }
 
-    private void MakeRoom(long bytes)
+    private void MakeSpace(long bytes)
     {
         while (_closedBytes + bytes > _bytesMax && _closed.TryDequeue(out var oldest))
         {

@@ -166,7 +166,7 @@ internal sealed class ChangeCalls(
         // A large change that does not fit must not raise the alarm, which stops the writes that do fit.
         if (request.CheckOnly || cost > node.Options.MaxRequestBytes)
         {
-            store.RequireRoom(command, cost);
+            store.RequireSpace(command, cost);
         }
 
         if (request.CheckOnly)

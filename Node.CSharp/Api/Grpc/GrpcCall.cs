@@ -211,7 +211,7 @@ internal abstract class GrpcCall(int id, GrpcHeaders headers, StreamTable stream
             }
 
             SendStart();
-            if (_compressed.IsEmpty && Writer.HasRoomFor(this, length))
+            if (_compressed.IsEmpty && Writer.HasSpaceFor(this, length))
             {
                 var frames = new DataFrames(Writer, this, length);
                 GrpcMessage.WritePrefix(frames.GetSpan(), length);

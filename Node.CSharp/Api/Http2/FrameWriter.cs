@@ -129,7 +129,7 @@ internal sealed class FrameWriter(PipeWriter output, FloodGuard guard, Action<lo
     public int SpaceFor(Http2Stream stream) => (int)Math.Clamp(Math.Min(stream.Window, _window), 0, Frame.LengthMax);
 
     /// <summary>True if the client can receive this many bytes now, and they are few enough to buffer.</summary>
-    public bool HasRoomFor(Http2Stream stream, int bytes) => bytes <= Math.Min(4 * FlushAt, Math.Min(stream.Window, _window));
+    public bool HasSpaceFor(Http2Stream stream, int bytes) => bytes <= Math.Min(4 * FlushAt, Math.Min(stream.Window, _window));
 
     /// <summary>Writes a frame with as much of the data as the client's windows allow.</summary>
     /// <returns>The number of bytes written.</returns>

@@ -201,7 +201,7 @@ internal sealed class BackupKeeper : IDisposable
             catch (BackupStoreException failure) when (_writer.Position is { } position)
             {
                 Fail(failure);
-                _upkeep.MakeRoom(position.Owner);
+                _upkeep.MakeSpace(position.Owner);
             }
             catch (OperationCanceledException) when (_finishing.IsCancellationRequested)
             {

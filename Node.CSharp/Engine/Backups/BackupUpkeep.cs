@@ -62,7 +62,7 @@ internal sealed class BackupUpkeep(
     public void RetryNow() => _endedAt = 0;
 
     /// <summary>Prunes while uploads fail, because the destination may be full.</summary>
-    public void MakeRoom(BackupOwner owner)
+    public void MakeSpace(BackupOwner owner)
     {
         if (_running.IsCompleted && HasPassed(RetryInterval))
         {

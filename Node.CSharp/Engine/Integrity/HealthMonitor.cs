@@ -21,7 +21,7 @@ namespace Kv.Node.Engine.Integrity;
 #pragma warning disable CA1001 // The token source holds no resources, and calls may outlive the node.
 internal sealed class HealthMonitor(
     NodeContext node, ReplicatedStore store, LogWriter log, RaftLoop loop, ValueSubsystem values,
-    LeadershipTransfer transfer, Leadership leadership, MemberRooms rooms)
+    LeadershipTransfer transfer, Leadership leadership, MemberCapacities capacities)
 #pragma warning restore CA1001
 {
     /// <summary>On a slow disk, every sync is a stall.</summary>
@@ -145,12 +145,12 @@ internal sealed class HealthMonitor(
     {
         var state = store.State;
         bool IsSound(FollowerStatus follower) => !state.HasAlarm(follower.Node, AlarmKind.Corrupt);
-        bool HasRoom(FollowerStatus follower) =>
+        bool HasSpace(FollowerStatus follower) =>
             IsSound(follower)
-            && state.Members.Any(member => member.Id == follower.Node && !rooms.Of(member).IsShort);
+            && state.Members.Any(member => member.Id == follower.Node && !capacities.Of(member).IsShort);
 
-        var anyHasRoom = Handover.Successor(loop.State.Status, HasRoom, priorityOf: _ => 0) != 0;
-        return transfer.HandOverAsync(anyHasRoom ? HasRoom : IsSound);
+        var anyHasSpace = Handover.Successor(loop.State.Status, HasSpace, priorityOf: _ => 0) != 0;
+        return transfer.HandOverAsync(anyHasSpace ? HasSpace : IsSound);
     }
 
     /// <summary>Reads can still succeed while all writes time out. A missing leader has its own check.</summary>
@@ -163,13 +163,13 @@ internal sealed class HealthMonitor(
         var shortage = log.Shortage;
         if (shortage is not null && _shortage is null)
         {
-            Action<string> report = shortage.IsForWantOfRoom ? node.Logger.DiskShort : node.Logger.LogNotExtended;
+            Action<string> report = shortage.IsOutOfSpace ? node.Logger.DiskShort : node.Logger.LogNotExtended;
             report(shortage.Message);
             node.Recorder?.Note(NoteKind.DiskShort, shortage.Message);
         }
         else if (shortage is null && _shortage is not null)
         {
-            Action report = _shortage.IsForWantOfRoom ? node.Logger.DiskEnough : node.Logger.LogExtended;
+            Action report = _shortage.IsOutOfSpace ? node.Logger.DiskEnough : node.Logger.LogExtended;
             report();
             node.Recorder?.Note(NoteKind.DiskEnough);
         }

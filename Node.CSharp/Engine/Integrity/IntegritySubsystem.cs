@@ -10,11 +10,11 @@ internal sealed class IntegritySubsystem
 {
     public IntegritySubsystem(
         NodeContext node, IPeerNetwork network, PipelineSubsystem pipeline, ReplicationSubsystem replication,
-        LeadershipTransfer transfer, MemberRooms rooms)
+        LeadershipTransfer transfer, MemberCapacities capacities)
     {
         Health = new HealthMonitor(
             node, replication.Store, pipeline.Log, replication.Raft, replication.Values, transfer,
-            replication.Leadership, rooms);
+            replication.Leadership, capacities);
         var compactions = new CompactionHashes(node.Host.Threads, node.OnFault);
         Hashes = new KeySpaceHashes(replication.Store, compactions);
         Corruption = new CorruptionMonitor(node, replication.Store, replication.Leadership, network, replication.Calls, Hashes);

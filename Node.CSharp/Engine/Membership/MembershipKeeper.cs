@@ -141,7 +141,7 @@ internal sealed class MembershipKeeper(
                 return await PassAsync(request, token);
             }
 
-            await quotas.RequireRoomAsync(request.Id, token);
+            await quotas.RequireSpaceAsync(request.Id, token);
         }
 
         var result = await replication.Calls.AskOtherLeaderAsync(
@@ -203,7 +203,7 @@ internal sealed class MembershipKeeper(
         try
         {
             await RequireLiveLearnerAsync(CommandOf(request), token);
-            await quotas.RequireRoomAsync(request.Id, token);
+            await quotas.RequireSpaceAsync(request.Id, token);
             var result = await ProposeAsync(request, token);
             node.Metrics.LearnerPromotions.Inc();
             return result;

@@ -8,7 +8,7 @@ namespace Kv.Node.Engine.Quotas;
 /// <summary>Keeps the cluster's <see cref="SpaceLimit"/> up to date, and warns before it is
 /// reached.</summary>
 internal sealed class ClusterSpace(
-    NodeContext node, ReplicatedStore store, StoreQuota quota, MemberRooms rooms)
+    NodeContext node, ReplicatedStore store, StoreQuota quota, MemberCapacities capacities)
 {
     private static readonly TimeSpan WarningInterval = TimeSpan.FromMinutes(10);
 
@@ -21,8 +21,8 @@ internal sealed class ClusterSpace(
     {
         var state = store.State;
         var enforcesQuota = node.Policy.For(state).EnforcesQuota;
-        var voters = state.Members.Where(member => !member.IsLearner).Select(rooms.Of).ToList();
-        var limit = SpaceLimit.Of(state, rooms.Own, voters);
+        var voters = state.Members.Where(member => !member.IsLearner).Select(capacities.Of).ToList();
+        var limit = SpaceLimit.Of(state, capacities.Own, voters);
         if (enforcesQuota && limit.Limits.Bytes != quota.Bytes)
         {
             node.Logger.QuotaOfCluster(limit.Limits.Bytes, limit.QuotaMember, quota.Own.Bytes);
@@ -33,7 +33,7 @@ internal sealed class ClusterSpace(
         quota.IsNeeded = _neededSince is { } at
             && node.Clock.GetElapsedTime(at) >= node.Options.ElectionTimeout;
         quota.Cluster = limit;
-        quota.ChangeMemory = ChangeMemory.Of(state.Members.Select(rooms.Of), voters.Count);
+        quota.ChangeMemory = ChangeMemory.Of(state.Members.Select(capacities.Of), voters.Count);
         if (enforcesQuota && quota.IsNearlyFull(state))
         {
             Warn(state);

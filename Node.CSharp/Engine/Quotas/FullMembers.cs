@@ -11,8 +11,8 @@ namespace Kv.Node.Engine.Quotas;
 /// comes after entries that do not fit. So they stop taking entries while they still have room for a
 /// snapshot, unless the cluster needs them, and the leader sends one once the store has shrunk.</summary>
 internal sealed class FullMembers(
-    NodeContext node, ReplicationSubsystem replication, MemberRooms rooms, SnapshotSubsystem snapshots)
-    : ISnapshotRoom
+    NodeContext node, ReplicationSubsystem replication, MemberCapacities capacities, SnapshotSubsystem snapshots)
+    : ISnapshotSpace
 {
     /// <summary>The time between attempts, because even a smaller store may not fit.</summary>
     public static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
@@ -25,14 +25,14 @@ internal sealed class FullMembers(
     public bool IsHopeless =>
         replication.Store.DeclinesEntries
         && State.Members.FirstOrDefault(member => member.Id == replication.Leadership.Leader) is { } leader
-        && rooms.Of(leader).Room?.Size >= State.SizeBytes;
+        && capacities.Of(leader).Capacity?.Size >= State.SizeBytes;
 
     private StoreState State => replication.Store.State;
 
     private bool IsNeeded => replication.Quota.IsNeeded;
 
     public bool Fits(StoreState received, long fileBytes) =>
-        IsNeeded || received.SizeBytes < State.SizeBytes || snapshots.Reserve.HasRoomFor(fileBytes);
+        IsNeeded || received.SizeBytes < State.SizeBytes || snapshots.Reserve.HasSpaceFor(fileBytes);
 
     public void NoteMissed() => replication.Quota.HasMissedEntries = true;
 
@@ -95,8 +95,8 @@ internal sealed class FullMembers(
 
         foreach (var member in state.Members.Where(member => member.Id != node.MemberId))
         {
-            if (rooms.Of(member) is { IsConnected: true, Room: { IsSpent: true } room }
-                && state.SizeBytes < room.Size)
+            if (capacities.Of(member) is { IsConnected: true, Capacity: { IsSpent: true } capacity }
+                && state.SizeBytes < capacity.Size)
             {
                 snapshots.Exchange.SendInstead(member.Id, raft.Term, state);
             }

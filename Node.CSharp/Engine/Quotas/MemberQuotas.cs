@@ -19,12 +19,12 @@ internal sealed class MemberQuotas(NodeContext node, ReplicatedStore store, Stor
 
     /// <summary>Checks that a learner's quota allows its promotion.</summary>
     /// <exception cref="EtcdException">The quota is smaller than the data.</exception>
-    public async Task RequireRoomAsync(ulong learnerId, CancellationToken token)
+    public async Task RequireSpaceAsync(ulong learnerId, CancellationToken token)
     {
         var state = store.State;
         if (state.Alarms.All(alarm => alarm.Item2 != AlarmKind.NoSpace)
             && state.Members.FirstOrDefault(member => member.Id == learnerId) is { IsLearner: true } learner
-            && await RoomOfAsync(learner, token) is { IsExceeded: true })
+            && await CapacityOfAsync(learner, token) is { IsExceeded: true })
         {
             throw EtcdErrors.LearnerQuotaTooSmall;
         }
@@ -33,8 +33,8 @@ internal sealed class MemberQuotas(NodeContext node, ReplicatedStore store, Stor
     /// <summary>Returns the names of the members whose quota is too small. Members that do not respond are omitted.</summary>
     public async Task<string[]> FindExceededAsync(CancellationToken token)
     {
-        var rooms = await Task.WhenAll(store.State.Members.Select(async member => (member.Name, Room: await RoomOfAsync(member, token))));
-        return [.. rooms.Where(member => member.Room is { IsExceeded: true }).Select(member => member.Name)];
+        var capacities = await Task.WhenAll(store.State.Members.Select(async member => (member.Name, Capacity: await CapacityOfAsync(member, token))));
+        return [.. capacities.Where(member => member.Capacity is { IsExceeded: true }).Select(member => member.Name)];
     }
 
     /// <summary>Warns if this member's quota is too small and no alarm would report it. Called several times per
@@ -44,7 +44,7 @@ internal sealed class MemberQuotas(NodeContext node, ReplicatedStore store, Stor
         var state = store.State;
         var isLearner = state.Members.Any(member => member.Id == node.MemberId && member.IsLearner);
         if ((isLearner || !node.Policy.For(state).EnforcesQuota)
-            && quota.RoomOf(state) is { IsExceeded: true } room
+            && quota.CapacityOf(state) is { IsExceeded: true } capacity
             && (_warned is not { } last || node.Clock.GetElapsedTime(last) >= WarningInterval))
         {
             _warned = node.Clock.GetTimestamp();
@@ -54,15 +54,15 @@ internal sealed class MemberQuotas(NodeContext node, ReplicatedStore store, Stor
             }
             else if (isLearner)
             {
-                node.Logger.LearnerQuotaTooSmall(room.Size, room.Quota);
+                node.Logger.LearnerQuotaTooSmall(capacity.Size, capacity.Quota);
             }
             else
             {
-                node.Logger.QuotaNotApplied(room.Size, room.Quota);
+                node.Logger.QuotaNotApplied(capacity.Size, capacity.Quota);
             }
         }
     }
 
-    private async Task<StoreRoom?> RoomOfAsync(Member member, CancellationToken token) =>
-        member.Id == node.MemberId ? quota.RoomOf(store.State) : (await calls.AskAsync(member, PeerCatalog.Room, NoQuery.Value, token)).Value;
+    private async Task<StoreCapacity?> CapacityOfAsync(Member member, CancellationToken token) =>
+        member.Id == node.MemberId ? quota.CapacityOf(store.State) : (await calls.AskAsync(member, PeerCatalog.Capacity, NoQuery.Value, token)).Value;
 }

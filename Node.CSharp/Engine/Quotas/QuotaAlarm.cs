@@ -8,7 +8,7 @@ namespace Kv.Node.Engine.Quotas;
 
 /// <summary>Raises and clears this member's NOSPACE alarm. While any member has it, all members refuse writes that
 /// add to the store.</summary>
-internal sealed class QuotaAlarm(NodeContext node, ReplicatedStore store, StoreQuota quota, MemberRooms rooms)
+internal sealed class QuotaAlarm(NodeContext node, ReplicatedStore store, StoreQuota quota, MemberCapacities capacities)
 {
     /// <summary>The alarm is cleared automatically once a tenth of the quota is free. With less, the alarm of a busy
     /// cluster would toggle constantly.</summary>
@@ -34,7 +34,7 @@ internal sealed class QuotaAlarm(NodeContext node, ReplicatedStore store, StoreQ
 
     /// <summary>With automatic clearing: clears the alarm of this member, or of one that is down or removed,
     /// if space is available again.</summary>
-    public void ClearIfRoom()
+    public void ClearIfSpace()
     {
         var state = store.State;
         if (!node.Options.QuotaAutoClear || state.Alarms.Count == 0)
@@ -45,12 +45,12 @@ internal sealed class QuotaAlarm(NodeContext node, ReplicatedStore store, StoreQ
 
         var (size, limit) = (state.SizeBytes, quota.LimitFor(state));
         _peakBytes = Math.Max(_peakBytes, size);
-        var hasRoom = quota.Bytes == 0
+        var hasSpace = quota.Bytes == 0
             || size < limit - (limit / FreeShare)
             || size < Math.Min(limit, _peakBytes) - (limit / FreedShare);
         foreach (var (owner, kind) in state.Alarms)
         {
-            if (hasRoom && kind == AlarmKind.NoSpace && (owner == node.MemberId || IsAbsent(state, owner)))
+            if (hasSpace && kind == AlarmKind.NoSpace && (owner == node.MemberId || IsAbsent(state, owner)))
             {
                 _proposing.Start(() => ProposeAsync(Command.NewAlarmClear(owner, kind), isRaised: false));
             }
@@ -58,7 +58,7 @@ internal sealed class QuotaAlarm(NodeContext node, ReplicatedStore store, StoreQ
     }
 
     private bool IsAbsent(StoreState state, ulong member) =>
-        state.RemovedMembers.Contains(member) || !rooms.IsConnected(member);
+        state.RemovedMembers.Contains(member) || !capacities.IsConnected(member);
 
     private async Task ProposeAsync(Command command, bool isRaised)
     {

@@ -11,22 +11,22 @@ internal sealed class QuotaSubsystem
     {
         var (store, quota) = (replication.Store, replication.Quota);
         Members = new MemberQuotas(node, store, quota, replication.Calls);
-        var rooms = Rooms = new MemberRooms(node, store, network, replication.Calls);
-        var alarm = new QuotaAlarm(node, store, quota, rooms);
-        var space = new ClusterSpace(node, store, quota, rooms);
-        Full = new FullMembers(node, replication, rooms, snapshots);
+        var capacities = Capacities = new MemberCapacities(node, store, network, replication.Calls);
+        var alarm = new QuotaAlarm(node, store, quota, capacities);
+        var space = new ClusterSpace(node, store, quota, capacities);
+        Full = new FullMembers(node, replication, capacities, snapshots);
         V2History = new V2History(node, store, quota);
         var warnings = new QuotaWarnings(node, store, quota);
 
         store.QuotaExceeded += alarm.Raise;
         store.PartRefused += warnings.OnRefused;
         node.Warnings.Add(warnings.Current);
-        snapshots.Exchange.Room = Full;
+        snapshots.Exchange.Space = Full;
         var timer = node.Timers.Housekeeping;
-        timer.Every(EngineTimers.ShortInterval, rooms.Refresh);
+        timer.Every(EngineTimers.ShortInterval, capacities.Refresh);
         timer.Every(EngineTimers.ShortInterval, space.Check);
         timer.Every(EngineTimers.ShortInterval, Full.CheckProgress);
-        timer.Every(EngineTimers.CheckInterval, alarm.ClearIfRoom);
+        timer.Every(EngineTimers.CheckInterval, alarm.ClearIfSpace);
         timer.Every(EngineTimers.CheckInterval, Members.Check);
         timer.Every(FullMembers.Interval, Full.SendSnapshots);
         // Deleted and expired values also enter the history.
@@ -43,7 +43,7 @@ internal sealed class QuotaSubsystem
 
     public MemberQuotas Members { get; }
 
-    public MemberRooms Rooms { get; }
+    public MemberCapacities Capacities { get; }
 
     public FullMembers Full { get; }
 }

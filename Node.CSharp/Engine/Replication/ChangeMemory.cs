@@ -21,12 +21,12 @@ internal sealed record ChangeMemory(string Member, long AvailableBytes, int Vote
     private const double StoreFactor = 1.5;
 
     /// <param name="members">All members. Those without a report do not count.</param>
-    public static ChangeMemory Of(IEnumerable<VoterRoom> members, int voters)
+    public static ChangeMemory Of(IEnumerable<VoterCapacity> members, int voters)
     {
         var smallest = members
-            .Where(member => member.Room?.Limits.MemoryBytes > 0)
-            .MinBy(member => member.Room!.Limits.MemoryBytes);
-        var available = StoreQuota.MemoryShare * (smallest?.Room!.Limits.MemoryBytes ?? 0);
+            .Where(member => member.Capacity?.Limits.MemoryBytes > 0)
+            .MinBy(member => member.Capacity!.Limits.MemoryBytes);
+        var available = StoreQuota.MemoryShare * (smallest?.Capacity!.Limits.MemoryBytes ?? 0);
         return new(smallest?.Name ?? "", available, voters);
     }
 

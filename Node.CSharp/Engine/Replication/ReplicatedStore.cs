@@ -52,7 +52,7 @@ internal sealed class ReplicatedStore(
     public bool IsResuming => node.Heartbeats.SuspendedFor > TimeSpan.Zero;
 
     /// <summary>This member's size, limits and disk space, for other members.</summary>
-    public StoreRoom Room => quota.RoomOf(State) with
+    public StoreCapacity Capacity => quota.CapacityOf(State) with
     {
         Spare = IsLogFull ? -1 : values.Reserve.Spare,
         SegmentBytes = values.Reserve.SegmentBytes,
@@ -83,12 +83,12 @@ internal sealed class ReplicatedStore(
     private bool IsLeftBehind =>
         (values.Reserve.IsExhausted || quota.HasMissedEntries) && quota.Cluster.HasOtherMajority;
 
-    private bool IsLogFull => log.Shortage is { IsForWantOfRoom: true };
+    private bool IsLogFull => log.Shortage is { IsOutOfSpace: true };
 
     private bool IsDiskFull => quota.FullMember is not null;
 
     /// <summary>True if a disk has to free space, or to report again, before the store may grow.</summary>
-    private bool AwaitsRoom => State.SizeBytes > quota.Cluster.AdmittedBytes;
+    private bool AwaitsSpace => State.SizeBytes > quota.Cluster.AdmittedBytes;
 
     /// <summary>Returns a token with a timeout for a request that was just read. If the caller may have given up
     /// while the process was suspended, the timeout starts at the suspension.</summary>
@@ -122,14 +122,14 @@ internal sealed class ReplicatedStore(
     {
         token.ThrowIfCancellationRequested();
         ThrowIfClientsAreTurnedAway();
-        return State.Auth.IsEnabled || MayHaveLeft(token) || AwaitsRoom || State.TouchesSecrets(command)
+        return State.Auth.IsEnabled || MayHaveLeft(token) || AwaitsSpace || State.TouchesSecrets(command)
             ? ProposeIfAllowedAsync(command, caller, cost, token)
             : ProposeNow(command, caller, cost, token);
     }
 
     /// <summary>Checks, without raising an alarm, that a command of this cost fits.</summary>
     /// <exception cref="EtcdException">The store or a disk is full.</exception>
-    public void RequireRoom(Command command, long cost)
+    public void RequireSpace(Command command, long cost)
     {
         ThrowIfClientsAreTurnedAway();
         var state = State;
@@ -314,7 +314,7 @@ internal sealed class ReplicatedStore(
             RequireSecretRules(await ReadAsync(token), command, caller);
         }
 
-        while (cost > 0 && AwaitsRoom && !IsDiskFull && !IsLogFull && !_isStopped)
+        while (cost > 0 && AwaitsSpace && !IsDiskFull && !IsLogFull && !_isStopped)
         {
             await node.PauseAsync(token);
         }
@@ -359,9 +359,9 @@ internal sealed class ReplicatedStore(
             throw EtcdErrors.NoSpace;
         }
 
-        if (log.Shortage is { } shortage && !command.IsMemberPublish && !(shortage.IsForWantOfRoom && FreesSpace(command, cost)))
+        if (log.Shortage is { } shortage && !command.IsMemberPublish && !(shortage.IsOutOfSpace && FreesSpace(command, cost)))
         {
-            throw shortage.IsForWantOfRoom ? EtcdErrors.NoSpace : EtcdErrors.Unhealthy;
+            throw shortage.IsOutOfSpace ? EtcdErrors.NoSpace : EtcdErrors.Unhealthy;
         }
 
         if (cost > DiskValue.LargeBytes && values.Mover.IsBehind)

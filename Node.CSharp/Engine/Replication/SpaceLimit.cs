@@ -17,7 +17,7 @@ internal sealed record SpaceLimit(StoreLimits Limits)
     public string QuotaMember { get; private init; } = "";
 
     /// <summary>The disk that fills up first; null if none is known.</summary>
-    public VoterRoom? Disk { get; private init; }
+    public VoterCapacity? Disk { get; private init; }
 
     /// <summary>The size up to which the store may grow before the disks have to report again.</summary>
     public long AdmittedBytes { get; private init; } = long.MaxValue;
@@ -33,23 +33,23 @@ internal sealed record SpaceLimit(StoreLimits Limits)
     public bool OthersCanCommit { get; private init; }
 
     /// <param name="self">This member, which may be a learner.</param>
-    public static SpaceLimit Of(StoreState state, VoterRoom self, IReadOnlyList<VoterRoom> voters)
+    public static SpaceLimit Of(StoreState state, VoterCapacity self, IReadOnlyList<VoterCapacity> voters)
     {
         var (limits, smallest) = ((StoreLimits?)null, "");
         foreach (var voter in voters)
         {
-            if (voter.Room is { } room)
+            if (voter.Capacity is { } capacity)
             {
-                var both = limits?.Min(room.Limits) ?? room.Limits;
+                var both = limits?.Min(capacity.Limits) ?? capacity.Limits;
                 (limits, smallest) = (both, both.Bytes != limits?.Bytes ? voter.Name : smallest);
             }
         }
 
         var copies = CopiesOf(state);
-        long SizeAt(VoterRoom voter, long keptBytes) => voter.Room?.Spare is { } spare
+        long SizeAt(VoterCapacity voter, long keptBytes) => voter.Capacity?.Spare is { } spare
             ? voter.ReportedAtSize + (long)(Math.Max(0, spare - keptBytes) / copies)
             : long.MaxValue;
-        long Admitted(VoterRoom voter) => voter.IsShort ? -1 : SizeAt(voter, keptBytes: 0);
+        long Admitted(VoterCapacity voter) => voter.IsShort ? -1 : SizeAt(voter, keptBytes: 0);
 
         var connected = voters.Where(voter => voter.IsConnected).OrderByDescending(Admitted).ToList();
         // Without a majority, which is normal after a start, only this member's own disk is certain to count.
@@ -57,12 +57,12 @@ internal sealed record SpaceLimit(StoreLimits Limits)
             .Where((voter, rank) => rank == voters.Count / 2 || voter.LimitsCluster)
             .Concat(connected.Count > voters.Count / 2 ? [] : [self])
             .MinBy(Admitted)!;
-        return new(limits ?? self.Room!.Limits)
+        return new(limits ?? self.Capacity!.Limits)
         {
             QuotaMember = smallest,
             Disk = disk,
             AdmittedBytes = Admitted(disk),
-            DiskBytes = SizeAt(disk, disk.Room?.SegmentBytes ?? 0),
+            DiskBytes = SizeAt(disk, disk.Capacity?.SegmentBytes ?? 0),
             HasOtherMajority = connected.Count(voter => !voter.IsSelf && !voter.IsShort) > voters.Count / 2,
             OthersCanCommit = connected.Count(voter => !voter.IsSelf && !voter.IsSpent) > voters.Count / 2,
         };
@@ -80,15 +80,15 @@ internal sealed record SpaceLimit(StoreLimits Limits)
 }
 
 /// <summary>The last report of a voter.</summary>
-/// <param name="Room">Null if it has not reported.</param>
+/// <param name="Capacity">Null if it has not reported.</param>
 /// <param name="ReportedAtSize">The size of this member's store when it requested the report.</param>
-internal sealed record VoterRoom(string Name, StoreRoom? Room, long ReportedAtSize, bool IsConnected)
+internal sealed record VoterCapacity(string Name, StoreCapacity? Capacity, long ReportedAtSize, bool IsConnected)
 {
     public bool IsSelf { get; init; }
 
-    public bool IsShort => Room?.Spare < 0;
+    public bool IsShort => Capacity?.Spare < 0;
 
-    public bool IsSpent => IsShort && Room is { IsSpent: true };
+    public bool IsSpent => IsShort && Capacity is { IsSpent: true };
 
-    public bool LimitsCluster => Room is { IsDedicated: true, IsSpent: false };
+    public bool LimitsCluster => Capacity is { IsDedicated: true, IsSpent: false };
 }

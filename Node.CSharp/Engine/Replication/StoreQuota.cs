@@ -136,7 +136,7 @@ internal sealed class StoreQuota
             : Admission.Admitted;
     }
 
-    public StoreRoom RoomOf(StoreState state) => new(state.SizeBytes, Own.For(state), state.Revision, Own);
+    public StoreCapacity CapacityOf(StoreState state) => new(state.SizeBytes, Own.For(state), state.Revision, Own);
 
     private static long PercentOf(StoreState state, long bytes) => 100 * bytes / Math.Max(1, state.SizeBytes);
 
@@ -194,7 +194,7 @@ internal sealed record StoreLimits(
 /// <param name="IsDedicated">See <see cref="Snapshots.DiskReserve.IsDedicated"/>.</param>
 /// <param name="IsSpent">See <see cref="Snapshots.DiskReserve.IsSpent"/>.</param>
 /// <param name="SegmentBytes">The log grows in steps of this size.</param>
-internal sealed record StoreRoom(
+internal sealed record StoreCapacity(
     [property: JsonPropertyName("size")] long Size,
     [property: JsonPropertyName("quota")] long Quota,
     [property: JsonPropertyName("revision")] long Revision,

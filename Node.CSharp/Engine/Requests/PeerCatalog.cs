@@ -61,8 +61,8 @@ internal static class PeerCatalog
     { Timeout = TimeSpan.FromSeconds(30) });
 
     /// <summary>Public, because <c>kvnode check</c> needs it before the node is a member.</summary>
-    public static readonly PeerRequest<NoQuery, StoreRoom> Room = Add<NoQuery, StoreRoom>(new(
-        HttpMethod.Get, "/members/room", static (engine, _, _) => new(engine.Store.Room))
+    public static readonly PeerRequest<NoQuery, StoreCapacity> Capacity = Add<NoQuery, StoreCapacity>(new(
+        HttpMethod.Get, "/members/room", static (engine, _, _) => new(engine.Store.Capacity))
     { Access = PeerAccess.Anyone });
 
     public static readonly PeerRequest<NoQuery, FeatureReport> Features = Add<NoQuery, FeatureReport>(new(
@@ -150,7 +150,7 @@ internal static class PeerCatalog
 [JsonSerializable(typeof(PriorityReport))]
 [JsonSerializable(typeof(HashQuery))]
 [JsonSerializable(typeof(EtcdHashAnswer))]
-[JsonSerializable(typeof(StoreRoom))]
+[JsonSerializable(typeof(StoreCapacity))]
 [JsonSerializable(typeof(FeatureReport))]
 [JsonSerializable(typeof(DataKeyOffer))]
 [JsonSerializable(typeof(DataKeyReport))]

@@ -95,7 +95,7 @@ internal sealed class DiskReserve(NodeContext node, Func<DiskSpace> measure, Fun
     public long MebibytesFor(long usable) => ((usable + _snapshotBytes) >> 20) + 1;
 
     /// <summary>True if the disk has the reserve for a snapshot of this size right now.</summary>
-    public bool HasRoomFor(long snapshotBytes) =>
+    public bool HasSpaceFor(long snapshotBytes) =>
         measure() is var (free, size) && free >= BytesFor(node.Options, size, snapshotBytes);
 
     /// <summary>Counts entries before the log has them, because many appends can arrive at once. Raft may

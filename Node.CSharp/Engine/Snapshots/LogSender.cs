@@ -139,7 +139,7 @@ internal sealed class LogSender(
         while (request is not null)
         {
             var (read, bytes) = (new List<Entry>(), 0L);
-            while (cursor.HasNext && request.HasRoom(read.Count, bytes))
+            while (cursor.HasNext && request.HasSpace(read.Count, bytes))
             {
                 read.Add(cursor.Next());
                 bytes += read[^1].Data.Length;

@@ -16,7 +16,7 @@ internal sealed class SnapshotExchange(
     NodeContext node, SnapshotStore store, IPeerNetwork network, Mailbox mailbox, Applier applier, LogSender log,
     DataKeyGate dataKeys, Func<bool> isStalled)
 {
-    private static readonly TimeSpan RoomInterval = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan SpaceInterval = TimeSpan.FromSeconds(5);
 
     /// <summary>The values of a transfer that broke off are kept this long for the next attempt.</summary>
     private static readonly TimeSpan ResumeTime = TimeSpan.FromMinutes(10);
@@ -34,12 +34,12 @@ internal sealed class SnapshotExchange(
     public bool IsReceiving => Volatile.Read(ref _arriving) > 0 || !_received.IsEmpty;
 
     /// <summary>Null to accept every snapshot that can be written.</summary>
-    public ISnapshotRoom? Room { get; set; }
+    public ISnapshotSpace? Space { get; set; }
 
     /// <summary>Also true for a while after a snapshot did not fit, which the leader would repeat at
     /// once.</summary>
-    private bool LacksRoom => Room is { IsHopeless: true }
-        || (Volatile.Read(ref _shortAt) is not 0 and var at && node.Clock.GetElapsedTime(at) < RoomInterval);
+    private bool LacksSpace => Space is { IsHopeless: true }
+        || (Volatile.Read(ref _shortAt) is not 0 and var at && node.Clock.GetElapsedTime(at) < SpaceInterval);
 
     /// <summary>Gives up the values of a transfer that was not repeated. Called periodically.</summary>
     public void Expire()
@@ -88,11 +88,11 @@ internal sealed class SnapshotExchange(
 
         // Each state would stay in the memory of a stalled member. Wait before refusing, because the leader retries immediately.
         var arrived = node.Clock.GetTimestamp();
-        for (; isStalled() || LacksRoom; await node.PauseAsync(token))
+        for (; isStalled() || LacksSpace; await node.PauseAsync(token))
         {
             if (node.Clock.GetElapsedTime(arrived) >= node.RequestTimeout)
             {
-                var reason = LacksRoom ? "the disk is full" : "this member makes no progress";
+                var reason = LacksSpace ? "the disk is full" : "this member makes no progress";
                 node.Logger.SnapshotRefused(message.From.ToString("x"), reason);
                 return false;
             }
@@ -104,7 +104,7 @@ internal sealed class SnapshotExchange(
         {
             using var tracked = node.Arrivals.Track(frames);
             var (received, info) = await store.ReceiveAsync(
-                tracked, applier.State, install.Mark, token, Room is null ? null : Room.Fits);
+                tracked, applier.State, install.Mark, token, Space is null ? null : Space.Fits);
             node.Metrics.ReceivedSaveDuration.Observe(Stopwatch.GetElapsedTime(started).TotalSeconds);
             node.Metrics.ReceivedFsyncDuration.Observe(info.SyncTime.TotalSeconds);
             await dataKeys.RequireAsync(received, token);
@@ -119,7 +119,7 @@ internal sealed class SnapshotExchange(
             if (problem is DiskFailureException)
             {
                 Volatile.Write(ref _shortAt, node.Clock.GetTimestamp());
-                Room?.NoteMissed();
+                Space?.NoteMissed();
             }
 
             return false;
@@ -203,7 +203,7 @@ internal sealed class SnapshotExchange(
 }
 
 /// <summary>Protects the <see cref="DiskReserve"/> from snapshots of the leader.</summary>
-internal interface ISnapshotRoom
+internal interface ISnapshotSpace
 {
     /// <summary>True if a transfer need not even begin.</summary>
     bool IsHopeless { get; }

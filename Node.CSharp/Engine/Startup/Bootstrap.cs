@@ -92,7 +92,7 @@ internal static class Bootstrap
 
         if (release.Length > 0)
         {
-            RequireRoomForLearners(options, answers);
+            RequireLearnerSlot(options, answers);
         }
 
         OptionsException? problem = null;
@@ -117,7 +117,7 @@ internal static class Bootstrap
 
     /// <summary>From etcd 3.6 on, each member applies its own limit to a new learner. With a lower limit than the others,
     /// this member would refuse a learner that they accept, and have other members than they do.</summary>
-    private static void RequireRoomForLearners(NodeOptions options, IReadOnlyList<RemoteCluster> answers)
+    private static void RequireLearnerSlot(NodeOptions options, IReadOnlyList<RemoteCluster> answers)
     {
         var learners = answers.Max(answer => answer.Members.Count(member => member.IsLearner));
         if (learners > options.MaxLearners)

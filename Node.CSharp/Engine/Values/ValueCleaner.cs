@@ -25,7 +25,7 @@ internal sealed class ValueCleaner(
 
     private Task _running = Task.CompletedTask;
     private volatile bool _isDefragmenting;
-    private bool _lacksRoom;
+    private bool _lacksSpace;
 
     private bool IsNearlyFull => reserve.IsLow || reserve.Usable.IsNearlyFull;
 
@@ -50,19 +50,19 @@ internal sealed class ValueCleaner(
             return;
         }
 
-        var lacksRoom = plan is { Files.Count: 0, NextFreeBytes: not null };
-        if (lacksRoom && !_lacksRoom)
+        var lacksSpace = plan is { Files.Count: 0, NextFreeBytes: not null };
+        if (lacksSpace && !_lacksSpace)
         {
             node.Logger.NoRoomToClean(reserve.MebibytesFor(plan.NextFreeBytes!.Value));
         }
 
-        _lacksRoom = lacksRoom;
+        _lacksSpace = lacksSpace;
         if (defragments && plan.NextFreeBytes is null)
         {
             _isDefragmenting = false;
         }
 
-        if (!lacksRoom)
+        if (!lacksSpace)
         {
             _running = node.RunInBackground(() => CleanAsync(plan.Files, defragments));
         }

@@ -63,8 +63,8 @@ internal static class QuotaCheck
         var disk = DiskSpace.Of(options.DataDir);
         var quota = new StoreQuota(options, disk, NullLogger.Instance);
         var reserve = DiskReserve.BytesFor(options, disk.Size, snapshotBytes);
-        return quota.RoomOf(snapshot) is { IsExceeded: true } room
-            ? $"the last snapshot has {room.Size} bytes, and the {(quota.Own.IsBoundByMemory(snapshot) ? "memory" : "quota")} allows {room.Quota}: writes may fail"
+        return quota.CapacityOf(snapshot) is { IsExceeded: true } capacity
+            ? $"the last snapshot has {capacity.Size} bytes, and the {(quota.Own.IsBoundByMemory(snapshot) ? "memory" : "quota")} allows {capacity.Quota}: writes may fail"
             : disk.Free < reserve ? $"the disk has {disk.Free >> 20} MiB free, and writes need a reserve of {reserve >> 20} MiB" : null;
     }
 
@@ -74,9 +74,9 @@ internal static class QuotaCheck
         MemberDocument[]? members;
         try
         {
-            if (await ReadAsync(PeerCatalog.Room.Path, CatalogJson.Default.StoreRoom) is { } room)
+            if (await ReadAsync(PeerCatalog.Capacity.Path, CatalogJson.Default.StoreCapacity) is { } capacity)
             {
-                return new(name, room.Size);
+                return new(name, capacity.Size);
             }
 
             members = await ReadAsync(PeerPaths.Members, PeerJson.Default.MemberDocumentArray);

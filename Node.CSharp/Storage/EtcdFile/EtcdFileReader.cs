@@ -163,7 +163,7 @@ internal sealed class EtcdFileReader : IDisposable
         ElementVisitor visit)
     {
         var elements = new PageElements(page);
-        RequireRoom(elements, offset);
+        RequireSpace(elements, offset);
         if (elements.Count == 0)
         {
             throw Damage(offset, "a branch page without children");
@@ -193,7 +193,7 @@ internal sealed class EtcdFileReader : IDisposable
         ReadOnlySpan<byte> page, long offset, ReadOnlySpan<byte> lower, ReadOnlySpan<byte> upper, ElementVisitor visit)
     {
         var elements = new PageElements(page);
-        RequireRoom(elements, offset);
+        RequireSpace(elements, offset);
         ReadOnlySpan<byte> previous = default;
         for (var i = 0; i < elements.Count; i++)
         {
@@ -214,9 +214,9 @@ internal sealed class EtcdFileReader : IDisposable
         }
     }
 
-    private void RequireRoom(PageElements elements, long offset)
+    private void RequireSpace(PageElements elements, long offset)
     {
-        if (!elements.HaveRoom)
+        if (!elements.HaveSpace)
         {
             throw Damage(offset, $"the page is too small for its {elements.Count} elements");
         }

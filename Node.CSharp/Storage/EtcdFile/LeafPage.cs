@@ -37,7 +37,7 @@ internal sealed class LeafPage
     {
         var data = PageElements.OffsetOf(_pairs.Count);
         var pages = (data + _length + EtcdFileFormat.PageBytes - 1) / EtcdFileFormat.PageBytes;
-        var page = Room(ref _page, pages * EtcdFileFormat.PageBytes).AsSpan(0, pages * EtcdFileFormat.PageBytes);
+        var page = Grow(ref _page, pages * EtcdFileFormat.PageBytes).AsSpan(0, pages * EtcdFileFormat.PageBytes);
         BinaryPrimitives.WriteUInt64LittleEndian(page, number);
         BinaryPrimitives.WriteUInt16LittleEndian(page[8..], EtcdFileFormat.LeafPage);
         BinaryPrimitives.WriteUInt16LittleEndian(page[10..], (ushort)_pairs.Count);
@@ -66,10 +66,10 @@ internal sealed class LeafPage
         var start = _length;
         _length = checked(start + keyLength + valueLength);
         _pairs.Add((flags, keyLength, valueLength));
-        return Room(ref _data, _length).AsSpan(start, keyLength + valueLength);
+        return Grow(ref _data, _length).AsSpan(start, keyLength + valueLength);
     }
 
-    private static byte[] Room(ref byte[] buffer, int length)
+    private static byte[] Grow(ref byte[] buffer, int length)
     {
         if (buffer.Length < length)
         {

@@ -22,7 +22,7 @@ internal readonly ref struct PageElements
     public int Count { get; }
 
     /// <summary>Whether the element array fits into the page.</summary>
-    public bool HaveRoom =>
+    public bool HaveSpace =>
         Count <= EtcdFileFormat.ElementsMax && OffsetOf(Count) <= _page.Length;
 
     public static int OffsetOf(int index) =>

@@ -61,7 +61,7 @@ internal sealed partial class WriteAheadLog
             file.Sync();
             file.Truncate(offset + end.Length);
         }
-        catch (DiskFailureException failure) when (failure.IsForWantOfRoom || failure.IsInUse)
+        catch (DiskFailureException failure) when (failure.IsOutOfSpace || failure.IsInUse)
         {
             // The next recovery writes the end record if it is missing.
         }
@@ -89,7 +89,7 @@ internal sealed partial class WriteAheadLog
             file.Sync();
             _disk.Rename(file.Path, path);
         }
-        catch (DiskFailureException failure) when (failure.IsForWantOfRoom || failure.IsInUse)
+        catch (DiskFailureException failure) when (failure.IsOutOfSpace || failure.IsInUse)
         {
             file.Dispose();
             _buffer.Clear();

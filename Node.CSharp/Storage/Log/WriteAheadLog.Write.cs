@@ -180,7 +180,7 @@ internal sealed partial class WriteAheadLog
         {
             _file!.Write(_buffer.Written, _offset);
         }
-        catch (DiskFailureException failure) when (failure.IsForWantOfRoom || failure.IsInUse)
+        catch (DiskFailureException failure) when (failure.IsOutOfSpace || failure.IsInUse)
         {
             _shortage = failure;
             throw new LogFullException(failure);

@@ -205,8 +205,8 @@ internal sealed class SnapshotDecoder(ulong? clusterId, Func<ReadOnlyMemory<byte
 {
     private readonly byte[] _head = new byte[SnapshotFormat.FrameHeadBytes];
     private readonly byte[] _preamble = new byte[SnapshotFormat.PreambleBytes];
-    private byte[] _payloadRoom = [];
-    private byte[] _blockRoom = [];
+    private byte[] _payloadBuffer = [];
+    private byte[] _blockBuffer = [];
     private Memory<byte> _payload;
     private Stage _stage;
     private bool _hasFiles;
@@ -281,7 +281,7 @@ internal sealed class SnapshotDecoder(ulong? clusterId, Func<ReadOnlyMemory<byte
     {
         var length = BinaryPrimitives.ReadUInt32LittleEndian(_head.AsSpan(4));
         Require(length <= SnapshotFormat.PayloadBytesMax, "damaged frame (length)");
-        _payload = Take(ref _payloadRoom, (int)length);
+        _payload = Take(ref _payloadBuffer, (int)length);
         _stage = Stage.Payload;
     }
 
@@ -352,7 +352,7 @@ internal sealed class SnapshotDecoder(ulong? clusterId, Func<ReadOnlyMemory<byte
         Require(payload.Length > sizeof(uint), "malformed block");
         var length = BinaryPrimitives.ReadUInt32LittleEndian(payload);
         Require(length <= SnapshotFormat.PayloadBytesMax, "malformed block");
-        var block = Take(ref _blockRoom, (int)length);
+        var block = Take(ref _blockBuffer, (int)length);
         Require(LZ4Codec.Decode(payload[sizeof(uint)..], block.Span) == block.Length, "malformed block");
         return block;
     }

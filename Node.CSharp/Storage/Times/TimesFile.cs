@@ -69,7 +69,7 @@ internal sealed class TimesFile : IDisposable
         {
             times._file = times.Make();
         }
-        catch (DiskFailureException failure) when (failure.IsForWantOfRoom || failure.IsInUse)
+        catch (DiskFailureException failure) when (failure.IsOutOfSpace || failure.IsInUse)
         {
             // The node starts without the file. The next append creates it.
         }

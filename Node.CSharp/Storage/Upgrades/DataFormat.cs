@@ -58,7 +58,7 @@ internal sealed class DataFormat(IDisk disk, NodeOptions options)
 
             _file.Write(Encode(Current));
         }
-        catch (DiskFailureException failure) when (failure.IsForWantOfRoom || failure.IsInUse)
+        catch (DiskFailureException failure) when (failure.IsOutOfSpace || failure.IsInUse)
         {
             // A member must start on a full disk, and can run without any of these steps. The next start
             // repeats them.

@@ -45,8 +45,8 @@ internal static class StateRows
         for (var hasMore = files.Count > 0; hasMore;)
         {
             var (slice, bytesLeft, rowsLeft) = (new List<Row>(), sliceBytes(), SliceRowsMax);
-            bool HasRoom() => bytesLeft > 0 && rowsLeft > 0;
-            foreach (var row in latest().RowsAfter(position).TakeWhile(row => HasRoom() && row.ModRevision <= end))
+            bool HasSpace() => bytesLeft > 0 && rowsLeft > 0;
+            foreach (var row in latest().RowsAfter(position).TakeWhile(row => HasSpace() && row.ModRevision <= end))
             {
                 (position, rowsLeft) = (row, rowsLeft - 1);
                 if (row.Place?.File is ValueFile file && files.Contains(file))
@@ -56,7 +56,7 @@ internal static class StateRows
                 }
             }
 
-            hasMore = !HasRoom();
+            hasMore = !HasSpace();
             yield return slice;
         }
     }

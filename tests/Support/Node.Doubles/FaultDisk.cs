@@ -84,7 +84,7 @@ internal sealed class FaultDisk : IDisk
     {
         path = DiskPath.Of(path);
         Step();
-        RequireRoom(FullFor.Create, path);
+        RequireSpace(FullFor.Create, path);
         RequireUnused(path);
         var file = new FaultFile(this);
         ChangeNames(names => names[path] = file);
@@ -117,7 +117,7 @@ internal sealed class FaultDisk : IDisk
     {
         (from, to) = (DiskPath.Of(from), DiskPath.Of(to));
         Step();
-        RequireRoom(FullFor.Rename, from);
+        RequireSpace(FullFor.Rename, from);
         RequireUnused(from);
         RequireUnused(to);
         var file = Find(from);
@@ -210,7 +210,7 @@ internal sealed class FaultDisk : IDisk
         file.MakeDurable();
     }
 
-    internal void RequireRoom(FullFor operation, string path)
+    internal void RequireSpace(FullFor operation, string path)
     {
         if (Full.HasFlag(operation))
         {

@@ -28,7 +28,7 @@ internal sealed class FaultFile(FaultDisk disk)
 
         disk.Step();
         disk.WriteCount++;
-        disk.RequireRoom(FullFor.Write, "file");
+        disk.RequireSpace(FullFor.Write, "file");
         if (disk.FailNextWrite)
         {
             disk.FailNextWrite = false;
@@ -105,7 +105,7 @@ internal sealed class FaultFile(FaultDisk disk)
         disk.Step();
         if (length > _content.Length)
         {
-            disk.RequireRoom(FullFor.Preallocate, "file");
+            disk.RequireSpace(FullFor.Preallocate, "file");
         }
 
         Resize(Math.Max(length, _content.Length));

@@ -68,7 +68,7 @@ internal sealed class Connection : IDisposable
     public string? Closed { get; private set; }
 
     /// <summary>True if the server's window is large enough for any message.</summary>
-    public bool HasRoom => _sendWindow >= FrameBytesMax;
+    public bool HasSpace => _sendWindow >= FrameBytesMax;
 
     /// <summary>Opens a stream for a call.</summary>
     public void Open(Call call, string path)

@@ -21,7 +21,7 @@ internal sealed class PacedLoop(Poller poller, Connection[] connections, Request
         for (var begun = 0; Stopwatch.GetElapsedTime(from) < least || !isDone();)
         {
             var due = Stopwatch.GetElapsedTime(from).TotalSeconds * rate;
-            for (var next = Next(begun); begun < due && next.HasRoom; next = Next(++begun))
+            for (var next = Next(begun); begun < due && next.HasSpace; next = Next(++begun))
             {
                 _active++;
                 var call = _idle.TryPop(out var idle) ? idle : new PacedCall(this);

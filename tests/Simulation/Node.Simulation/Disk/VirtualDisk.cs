@@ -90,7 +90,7 @@ internal sealed class VirtualDisk(Chance chance) : IDisk
     {
         path = DiskPath.Of(path);
         var power = Operate();
-        RequireRoom("create", path);
+        RequireSpace("create", path);
         var file = new Inode();
         Change(new NameChange(null, path, file));
         return new VirtualFile(this, path, file, power);
@@ -128,7 +128,7 @@ internal sealed class VirtualDisk(Chance chance) : IDisk
     {
         (from, to) = (DiskPath.Of(from), DiskPath.Of(to));
         Operate();
-        MayRequireRoom("rename", from);
+        MayRequireSpace("rename", from);
         if (!_names.TryGetValue(from, out var file))
         {
             throw Failure("rename", from, "no such file");
@@ -199,7 +199,7 @@ internal sealed class VirtualDisk(Chance chance) : IDisk
         }
     }
 
-    internal void RequireRoom(string operation, string path, long bytes = 0)
+    internal void RequireSpace(string operation, string path, long bytes = 0)
     {
         if (IsFull || (Size > 0 && bytes > FreeBytes))
         {
@@ -207,11 +207,11 @@ internal sealed class VirtualDisk(Chance chance) : IDisk
         }
     }
 
-    internal void MayRequireRoom(string operation, string path)
+    internal void MayRequireSpace(string operation, string path)
     {
         if (IsFull && chance.Below(4) == 0)
         {
-            RequireRoom(operation, path);
+            RequireSpace(operation, path);
         }
     }
 

@@ -31,11 +31,11 @@ internal sealed class VirtualFile(VirtualDisk disk, string path, Inode file, int
         Operate();
         if (offset + bytes.Length > file.Length)
         {
-            disk.RequireRoom("write", path, offset + bytes.Length - file.Length);
+            disk.RequireSpace("write", path, offset + bytes.Length - file.Length);
         }
         else
         {
-            disk.MayRequireRoom("write", path);
+            disk.MayRequireSpace("write", path);
         }
 
         file.Write(bytes, offset);
@@ -46,7 +46,7 @@ internal sealed class VirtualFile(VirtualDisk disk, string path, Inode file, int
         Operate();
         if (length > file.Length)
         {
-            disk.RequireRoom("reserve space for", path, length - file.Length);
+            disk.RequireSpace("reserve space for", path, length - file.Length);
             file.SetLength(length);
         }
     }

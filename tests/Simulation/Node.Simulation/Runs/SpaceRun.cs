@@ -62,7 +62,7 @@ internal sealed class SpaceRun(World world)
             if (Fill(ref entry, small.Disk.Size) != mustStop)
             {
                 // A burst can be faster than the member's reports. It then falls behind, and must recover.
-                var isOverrun = mustStop && small.Engine?.Store.Room.IsSpent == true;
+                var isOverrun = mustStop && small.Engine?.Store.Capacity.IsSpent == true;
                 Require(isOverrun, $"writes stop only for a dedicated disk ({kind})");
                 world.Observers.Statistics.Count("dedicated disks overrun");
             }
@@ -205,7 +205,7 @@ internal sealed class SpaceRun(World world)
         {
             var members = world.Members.Select(member =>
                 $"{member.Name} uses {member.Disk.UsedBytes} of {member.Disk.Size}, "
-                + $"{member.Engine?.Store.Room}");
+                + $"{member.Engine?.Store.Capacity}");
             throw new Violation("space", $"expected that {what}\n{string.Join('\n', members)}");
         }
     }

@@ -302,8 +302,8 @@ let ``the list of ended tokens has a maximum size`` () =
         Seq.init count (fun user -> EndedToken(string user, "a", 0L))
         |> Seq.fold EndedTokens.add Map.empty
 
-    Assert.True(EndedTokens.hasRoom "new" (ofUsers (EndedTokens.CountMax - 1)))
-    Assert.False(EndedTokens.hasRoom "new" (ofUsers EndedTokens.CountMax))
+    Assert.True(EndedTokens.hasSpace "new" (ofUsers (EndedTokens.CountMax - 1)))
+    Assert.False(EndedTokens.hasSpace "new" (ofUsers EndedTokens.CountMax))
 
 [<Fact>]
 let ``users see themselves and the roles they hold`` () =

@@ -167,7 +167,7 @@ let ``A window has up to sixteen appends of applied entries, for a follower that
 
     Assert.Equal(
         (true, false),
-        ((request 3 2 1).HasRoom(1, 127L), (request 3 2 1).HasRoom(1, 128L))
+        ((request 3 2 1).HasSpace(1, 127L), (request 3 2 1).HasSpace(1, 128L))
     )
 
     Assert.EndsWith("commit 1", Describe.Message((request 3 2 1).Append [||]))

@@ -36,9 +36,9 @@ public sealed class ChangeMemoryTests
         Assert.Null(Record.Exception(() => memory.Require(ChangeLimits.MessageBytesMax, 1, 1 << 30)));
     }
 
-    private static VoterRoom Member(long memory, int number)
+    private static VoterCapacity Member(long memory, int number)
     {
-        var room = memory < 0 ? null : new StoreRoom(0, 0, 0, new(0, memory / StoreQuota.MemoryShare));
-        return new($"m{number}", room, ReportedAtSize: 0, IsConnected: false);
+        var capacity = memory < 0 ? null : new StoreCapacity(0, 0, 0, new(0, memory / StoreQuota.MemoryShare));
+        return new($"m{number}", capacity, ReportedAtSize: 0, IsConnected: false);
     }
 }

@@ -47,15 +47,15 @@ public sealed class SpaceLimitTests
         Assert.Equal(canCommit, limit.OthersCanCommit);
     }
 
-    private static List<VoterRoom> ParseAll(string disks) =>
+    private static List<VoterCapacity> ParseAll(string disks) =>
         [.. disks.Split(", ").Select((disk, place) => Parse(disk) with { IsSelf = place == 0 })];
 
-    private static VoterRoom Parse(string disk)
+    private static VoterCapacity Parse(string disk)
     {
         var (spare, state) =
             (long.Parse(disk.Split(' ')[0], CultureInfo.InvariantCulture), disk.Split(' ')[1]);
-        var room = new StoreRoom(
+        var capacity = new StoreCapacity(
             0, 0, 1, new(0, 0), Spare: spare, IsDedicated: state != "shared", IsSpent: state == "spent");
-        return new(disk, room, ReportedAtSize: 0, IsConnected: state != "down");
+        return new(disk, capacity, ReportedAtSize: 0, IsConnected: state != "down");
     }
 }

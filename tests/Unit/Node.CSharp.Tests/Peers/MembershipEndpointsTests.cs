@@ -59,8 +59,8 @@ public sealed class MembershipEndpointsTests
         await using var member = await TestMember.StartAsync(2);
         using var client = TestMember.Client();
 
-        var room = await client.AskAsync(member.Address, PeerCatalog.Room, NoQuery.Value, default);
-        Assert.Equal(member.Room, room.Value);
+        var capacity = await client.AskAsync(member.Address, PeerCatalog.Capacity, NoQuery.Value, default);
+        Assert.Equal(member.Capacity, capacity.Value);
     }
 
     [Fact]

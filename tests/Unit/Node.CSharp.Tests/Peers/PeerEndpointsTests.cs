@@ -40,7 +40,7 @@ public sealed class PeerEndpointsTests
         for (var i = 0; i < 2; i++)
         {
             Assert.Equal(isServed, await prober.MeasureAsync(b.Url, target, default) is not null);
-            Assert.Equal(isServed, (await client.AskAsync(new(target, [b.Url]), PeerCatalog.Room, NoQuery.Value, default)).Value is not null);
+            Assert.Equal(isServed, (await client.AskAsync(new(target, [b.Url]), PeerCatalog.Capacity, NoQuery.Value, default)).Value is not null);
         }
 
         Assert.Equal(connections, seen.Distinct().Count());

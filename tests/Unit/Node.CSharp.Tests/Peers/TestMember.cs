@@ -72,7 +72,7 @@ internal sealed class TestMember : IAsyncDisposable
     /// <summary>The release of Kv that /version reports.</summary>
     public string Release { get; set; } = "0.1.0";
 
-    public StoreRoom Room { get; set; } = new(3, 2, Revision: 5, new(2, 0));
+    public StoreCapacity Capacity { get; set; } = new(3, 2, Revision: 5, new(2, 0));
 
     public LogPosition Position { get; set; } = new(7, 2, IsBusy: false, new ReceivedPart(5, [0, 255], 1_024));
 
@@ -189,7 +189,7 @@ internal sealed class TestMember : IAsyncDisposable
             LeaseQuery lease => LeaseTimeToLive(lease.Id),
             MembershipRequestDocument change => await MembershipResultDocument.OfAsync(
                 () => Task.FromResult((request == PeerCatalog.ClaimChange ? ClaimChange : ChangeMembership)(change.ToRequest()))),
-            _ when request == PeerCatalog.Room => Room,
+            _ when request == PeerCatalog.Capacity => Capacity,
             _ when request == PeerCatalog.Position => Position,
             _ when request == PeerCatalog.Roster => Handler.Roster.Text,
             _ => (object?)null,

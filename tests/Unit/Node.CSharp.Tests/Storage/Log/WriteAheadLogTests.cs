@@ -389,7 +389,7 @@ public sealed class WriteAheadLogTests
     [InlineData(FullFor.Create, FaultDisk.NoSpace)]
     [InlineData(FullFor.Preallocate, FaultDisk.NoSpace)]
     [InlineData(FullFor.Create, FaultDisk.TooManyOpenFiles)]
-    public void ForWantOfRoomTheLogWaitsAndLosesNothing(FullFor full, int error)
+    public void OnAFullDiskTheLogWaitsAndLosesNothing(FullFor full, int error)
     {
         var disk = new FaultDisk { FullError = error };
         using var log = Create(disk);
@@ -404,7 +404,7 @@ public sealed class WriteAheadLogTests
                 log.Append(Batch(new HardState(1, 2, 3), entries[10..]));
                 log.Flush(sync: true);
             });
-            Assert.Equal(error == FaultDisk.NoSpace, Assert.IsType<DiskFailureException>(refusal.InnerException).IsForWantOfRoom);
+            Assert.Equal(error == FaultDisk.NoSpace, Assert.IsType<DiskFailureException>(refusal.InnerException).IsOutOfSpace);
         }
 
         Assert.Equal(Describe(entries[..10]), Describe(Recover(disk.Crash(CrashKind.NothingUnsynced, new Random(1))).EntriesAfter(NoMark))[..10]);

@@ -7,7 +7,7 @@ namespace Kv.Node.Engine.Quotas;
 
 /// <summary>The latest limits and disk space of each member. Members request them from each other: older
 /// releases could not apply a log entry for this.</summary>
-internal sealed class MemberRooms(
+internal sealed class MemberCapacities(
     NodeContext node, ReplicatedStore store, IPeerNetwork network, PeerCalls calls)
 {
     /// <summary>A report is also outdated once the store has grown by this fraction of its spare
@@ -16,17 +16,17 @@ internal sealed class MemberRooms(
 
     private static readonly TimeSpan RequestInterval = TimeSpan.FromSeconds(5);
 
-    private readonly ConcurrentDictionary<ulong, (StoreRoom Room, long AtSize)> _rooms = new();
+    private readonly ConcurrentDictionary<ulong, (StoreCapacity Capacity, long AtSize)> _capacities = new();
     private readonly Dictionary<ulong, (long At, long Size, Task Done)> _requests = [];
 
-    public VoterRoom Own =>
-        new(node.Options.Name, store.Room, store.State.SizeBytes, IsConnected: true) { IsSelf = true };
+    public VoterCapacity Own =>
+        new(node.Options.Name, store.Capacity, store.State.SizeBytes, IsConnected: true) { IsSelf = true };
 
     /// <summary>Returns a member's last report, also while it is down.</summary>
-    public VoterRoom Of(Member member)
+    public VoterCapacity Of(Member member)
     {
-        var (room, atSize) = _rooms.GetValueOrDefault(member.Id);
-        return member.Id == node.MemberId ? Own : new(member.Name, room, atSize, IsConnected(member.Id));
+        var (capacity, atSize) = _capacities.GetValueOrDefault(member.Id);
+        return member.Id == node.MemberId ? Own : new(member.Name, capacity, atSize, IsConnected(member.Id));
     }
 
     public bool IsConnected(ulong member) => network.ConnectedFor(member) is not null;
@@ -53,21 +53,21 @@ internal sealed class MemberRooms(
             return true;
         }
 
-        var hasChanged = Math.Abs(size - last.Size) * SpareFraction > Of(member).Room?.Spare;
+        var hasChanged = Math.Abs(size - last.Size) * SpareFraction > Of(member).Capacity?.Spare;
         return last.Done.IsCompleted && (hasChanged || node.Clock.GetElapsedTime(last.At) >= RequestInterval);
     }
 
     private async Task RequestAsync(Member member, long size)
     {
-        var reply = await calls.AskAsync(member, PeerCatalog.Room, NoQuery.Value, node.Stopping);
-        if (reply.Value is { } room)
+        var reply = await calls.AskAsync(member, PeerCatalog.Capacity, NoQuery.Value, node.Stopping);
+        if (reply.Value is { } capacity)
         {
-            _rooms[member.Id] = (room, size);
+            _capacities[member.Id] = (capacity, size);
         }
-        else if (Of(member).Room is { } old)
+        else if (Of(member).Capacity is { } old)
         {
             // Its settings still hold, but writes must not wait for news about its disk.
-            _rooms[member.Id] = (old with { Spare = null }, size);
+            _capacities[member.Id] = (old with { Spare = null }, size);
         }
     }
 }
