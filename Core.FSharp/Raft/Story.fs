@@ -57,7 +57,7 @@ type StoryFact =
     | PreVoteGranted of Candidate: NodeId * Term: Term
     | VoteRefused of Candidate: NodeId * Term: Term * Reason: VoteRefusal * IsPreVote: bool
     /// The last message from the leader arrived this number of heartbeat intervals ago.
-    | QuestionIgnored of Message: Message * Leader: NodeId * Intervals: int * IsPreVote: bool
+    | VoteRequestIgnored of Message: Message * Leader: NodeId * Intervals: int * IsPreVote: bool
     // Leaders.
     | Followed of Leader: NodeId * Term: Term
     | EnteredTerm of Term: Term * Message: Message
@@ -265,7 +265,7 @@ type private StepReader(self: NodeId, input: Input, output: StepOutput) =
 
         if message.Term > before.Term && not isTransfer && Election.isLeaseHeld before then
             let intervals = before.Timers.Election
-            add (StoryFact.QuestionIgnored(message, before.Leader, intervals, isPreVote))
+            add (StoryFact.VoteRequestIgnored(message, before.Leader, intervals, isPreVote))
         elif not (isGranted candidate) then
             let reason = refusal before after message index term
             add (StoryFact.VoteRefused(candidate, message.Term, reason, isPreVote))
@@ -334,7 +334,7 @@ type private StepReader(self: NodeId, input: Input, output: StepOutput) =
         | Event.ReadRoundFinished _ -> ()
 
     /// Explains the response to a vote request, if there was one.
-    member _.Question(before: NodeState, after: NodeState) =
+    member _.VoteRequest(before: NodeState, after: NodeState) =
         match input with
         | Input.Received message when message.To = self && message.From <> self ->
             match message.Body with
@@ -381,7 +381,7 @@ type Story private () =
             reader.Event(start, state, event)
             state <- Evolve.next state event
 
-        reader.Question(start, after.Node)
+        reader.VoteRequest(start, after.Node)
 
         for effect in output.Effects do
             reader.Effect effect

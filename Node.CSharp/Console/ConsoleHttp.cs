@@ -19,7 +19,7 @@ namespace Kv.Node.Console;
 /// everything else, its pages use the API like any other client.</summary>
 internal sealed class ConsoleHttp(
     ReplicatedStore store, NodeOptions options, RpcGate gate, ClusterFigures cluster, LeaderChange leader,
-    KeyQuestions questions, RpcCatalog rpcs, SignOuts signOuts)
+    KeyQueries requests, RpcCatalog rpcs, SignOuts signOuts)
 {
     private const string Root = "/console";
 
@@ -72,7 +72,7 @@ internal sealed class ConsoleHttp(
         headers["Referrer-Policy"] = "no-referrer";
         headers["Cross-Origin-Opener-Policy"] = "same-origin";
         headers["Cross-Origin-Resource-Policy"] = "same-origin";
-        if (questions.TryServe(context, path) is { } answering)
+        if (requests.TryServe(context, path) is { } answering)
         {
             await answering;
             return;
@@ -163,8 +163,8 @@ internal sealed class ConsoleHttp(
     /// <summary>Serves POST api/yaml to callers who may request a member's status.</summary>
     private Task ServeYamlAsync(HttpContext context) => ServeAllowedAsync(context, AccessRule.User, async () =>
     {
-        var question = await JsonSerializer.DeserializeAsync(context.Request.Body, ConsoleJson.Default.YamlQuestion, context.RequestAborted);
-        if (question?.Text is not { Length: <= YamlLengthMax } text)
+        var query = await JsonSerializer.DeserializeAsync(context.Request.Body, ConsoleJson.Default.YamlQuery, context.RequestAborted);
+        if (query?.Text is not { Length: <= YamlLengthMax } text)
         {
             await JsonErrors.WriteAsync(context.Response, StatusCode.InvalidArgument, $"expected a text of up to {YamlLengthMax} characters");
             return;

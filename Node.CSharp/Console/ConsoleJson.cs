@@ -16,7 +16,7 @@ internal sealed record ConsoleSettings(
     bool HasAuthority, bool HasKerberos);
 
 /// <summary>Requests the first error in a YAML text.</summary>
-internal sealed record YamlQuestion(string Text);
+internal sealed record YamlQuery(string Text);
 
 /// <param name="Line">The line of the first error; 0 if there is none.</param>
 /// <param name="Problem">Describes the error.</param>
@@ -65,6 +65,6 @@ internal sealed record MemberView(
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase)]
 [JsonSerializable(typeof(ConsoleSettings))]
 [JsonSerializable(typeof(ClusterView))]
-[JsonSerializable(typeof(YamlQuestion))]
+[JsonSerializable(typeof(YamlQuery))]
 [JsonSerializable(typeof(YamlAnswer))]
 internal sealed partial class ConsoleJson : JsonSerializerContext;

@@ -28,9 +28,9 @@ internal sealed class LockQueues(ReplicatedStore store, RevisionTimes revisions,
 
     private readonly StoreState _state = store.State;
 
-    public async ValueTask<QueuesAnswer> FindAsync(QueuesQuestion question, CancellationToken token)
+    public async ValueTask<QueuesAnswer> FindAsync(QueuesQuery query, CancellationToken token)
     {
-        var claims = await FindClaimsAsync(question, token);
+        var claims = await FindClaimsAsync(query, token);
         List<QueueFacts> queues = [];
         List<Contender> contenders = [];
         foreach (var group in claims.Take(LeasesMax).GroupBy(claim => ByteString.CopyFrom(claim.Name)))
@@ -51,7 +51,7 @@ internal sealed class LockQueues(ReplicatedStore store, RevisionTimes revisions,
             queues, contenders, IsWhole: _state.LeaseCount <= LeasesMax && claims.Count <= LeasesMax);
     }
 
-    private async Task<List<LockEntry>> FindClaimsAsync(QueuesQuestion question, CancellationToken token)
+    private async Task<List<LockEntry>> FindClaimsAsync(QueuesQuery query, CancellationToken token)
     {
         List<LockEntry> claims = [];
         foreach (var lease in _state.Leases.Take(LeasesMax))
@@ -61,7 +61,7 @@ internal sealed class LockQueues(ReplicatedStore store, RevisionTimes revisions,
             foreach (var key in _state.LeaseKeys(lease.Id))
             {
                 if ((LockClaims.MayBeClaim(key.Span) || key.Span.EndsWith(decimalEnd))
-                    && IsShown(key.Span, question)
+                    && IsShown(key.Span, query)
                     && _state.Get(key, 0) is { } row
                     && await ReadAsync(row, token) is { IsClaim: true } claim)
                 {
@@ -79,11 +79,11 @@ internal sealed class LockQueues(ReplicatedStore store, RevisionTimes revisions,
 
     /// <summary>Each key below a name affects the places of the others. So like every client, the caller
     /// needs the permission to read all of those keys.</summary>
-    private bool IsShown(ReadOnlySpan<byte> key, QueuesQuestion question)
+    private bool IsShown(ReadOnlySpan<byte> key, QueuesQuery query)
     {
         var queue = new QueueKeys(ByteString.CopyFrom(key[..key.LastIndexOf((byte)'/')]));
-        return KeyQuestions.IsWithin(queue.Prefix.Span, question.Key, question.RangeEnd)
-            && KeyQuestions.MayRead(_state, caller, queue.Prefix, queue.PrefixEnd);
+        return KeyQueries.IsWithin(queue.Prefix.Span, query.Key, query.RangeEnd)
+            && KeyQueries.MayRead(_state, caller, queue.Prefix, queue.PrefixEnd);
     }
 
     /// <summary>Reads enough keys to find all holders, including the keys that are not claims.</summary>

@@ -18,9 +18,9 @@ internal sealed class TaskOverview(ReplicatedStore store, Caller caller, DateTim
 
     private readonly StoreState _state = store.State;
 
-    public async ValueTask<TasksAnswer> FindAsync(TasksQuestion question, CancellationToken token)
+    public async ValueTask<TasksAnswer> FindAsync(TasksQuery query, CancellationToken token)
     {
-        var (error, parts) = _state.Auth.ReadableParts(caller, question.Key, question.RangeEnd);
+        var (error, parts) = _state.Auth.ReadableParts(caller, query.Key, query.RangeEnd);
         StoreErrors.ThrowIfAny(error);
         var scan = new TaskScan(_state, store.Values);
         foreach (var (key, rangeEnd) in parts)
@@ -38,11 +38,11 @@ internal sealed class TaskOverview(ReplicatedStore store, Caller caller, DateTim
         }
 
         // Only the tasks that the page shows need their runs.
-        var limit = question.HasRuns ? 1 : Math.Clamp(question.Limit, 1, TaskScan.TasksMax);
+        var limit = query.HasRuns ? 1 : Math.Clamp(query.Limit, 1, TaskScan.TasksMax);
         List<TaskFacts> shown = [];
         foreach (var (keys, _) in all.OrderBy(task => task.IsHealthy).Take(limit))
         {
-            shown.Add(Describe((await scan.ReportAsync(keys, hasRuns: true, now, token))!, question.HasRuns));
+            shown.Add(Describe((await scan.ReportAsync(keys, hasRuns: true, now, token))!, query.HasRuns));
         }
 
         return new(shown, all.Count, all.Count(task => !task.IsHealthy), scan.IsWhole);
@@ -63,11 +63,11 @@ internal sealed class TaskOverview(ReplicatedStore store, Caller caller, DateTim
     /// <summary>Without the claim, a run would look interrupted. So the caller must be able to read all keys
     /// of a task.</summary>
     private bool MayRead(string name) =>
-        TaskKeys.Of(name) is var keys && KeyQuestions.MayRead(_state, caller, keys.Key, keys.RangeEnd);
+        TaskKeys.Of(name) is var keys && KeyQueries.MayRead(_state, caller, keys.Key, keys.RangeEnd);
 }
 
 /// <summary>Requests the scheduled tasks in a key range, the unhealthy ones first.</summary>
-internal sealed record TasksQuestion : KeyQuestion
+internal sealed record TasksQuery : KeyQuery
 {
     public int Limit { get; init; }
 

@@ -48,7 +48,7 @@ internal sealed class NodeEngine : IAsyncDisposable
     private readonly long _recoveredBytes;
 
     public NodeEngine(
-        NodeOptions options, NodeStorage storage, IPeerNetwork network, IPeerQuestions peers, NodeMetrics metrics, HostServices host, ILogger logger)
+        NodeOptions options, NodeStorage storage, IPeerNetwork network, IPeerRequests peers, NodeMetrics metrics, HostServices host, ILogger logger)
     {
         (_storage, _network) = (storage, network);
         var (identity, clock) = (storage.Identity, host.Clock);

@@ -67,7 +67,7 @@ internal static class JoinedIdentity
 
     /// <summary>Returns a warning if --join lists members of another cluster; otherwise null.</summary>
     public static async Task<string?> FindOtherClusterAsync(
-        NodeOptions options, ulong clusterId, IPeerQuestions peers, CancellationToken token)
+        NodeOptions options, ulong clusterId, IPeerRequests peers, CancellationToken token)
     {
         Uri[] others = [.. options.Join.Except(options.InitialAdvertisePeerUrls)];
         var hosts = await HostReplies.CollectAsync(others, peers, token);
@@ -79,7 +79,7 @@ internal static class JoinedIdentity
 
     /// <summary>Runs in the background, because a member must also start while the hosts are
     /// silent.</summary>
-    public static void WarnOfOtherCluster(NodeContext node, IPeerQuestions peers) =>
+    public static void WarnOfOtherCluster(NodeContext node, IPeerRequests peers) =>
         node.RunInBackground(async () =>
         {
             if (await FindOtherClusterAsync(node.Options, node.ClusterId, peers, node.Stopping)

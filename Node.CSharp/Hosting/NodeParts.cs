@@ -147,7 +147,7 @@ internal sealed class NodeParts : IAsyncDisposable
             builder.Services
                 .AddSingleton(new ClusterFigures(Engine.Store, Engine.Context, Engine.Leadership, Engine.Health, Engine.Quota, figures, _peerClient, _network, Engine.Backups))
                 .AddSingleton(new LeaderChange(Engine.Store, Engine.Leadership, Engine.Transfer, _peerClient))
-                .AddSingleton<KeyQuestions>()
+                .AddSingleton<KeyQueries>()
                 .AddSingleton<ConsoleHttp>();
         }
 

@@ -65,7 +65,7 @@ internal sealed class WaitingPorts(NodeOptions options, NodeTls tls, NodeMetrics
             row => row.Access == PeerAccess.Certified && http.Request.Path == row.Path && http.Request.Method == row.Method.Method);
         return request is null ? UnavailableAsync(http, Reason)
             : PeerGate.CheckCertificate(http) is var (status, reason) ? RefuseAsync(http, status, reason)
-            : QuestionEndpoints.AnswerAsync(http, request, query => joiner.HandleAsync(request, query, http.RequestAborted), RefuseAsync);
+            : RequestEndpoints.AnswerAsync(http, request, query => joiner.HandleAsync(request, query, http.RequestAborted), RefuseAsync);
     }
 
     private Task RefuseAsync(HttpContext http, int status, string reason) => PeerGate.RefuseAsync(http, status, reason, _logger);

@@ -18,14 +18,14 @@ namespace Kv.Node.Peers;
 /// <summary>Sends short requests to other members over HTTP, and searches for a cluster to join. Tries each URL in turn.</summary>
 /// <param name="options">The ids are 0 if this member does not have one yet.</param>
 /// <param name="shared">An HTTP client to share; null to create a new one.</param>
-internal sealed class PeerClient(PeerOptions options, HttpClient? shared = null) : IPeerQuestions, IClusterSearch, IDisposable
+internal sealed class PeerClient(PeerOptions options, HttpClient? shared = null) : IPeerRequests, IClusterSearch, IDisposable
 {
     /// <summary>Response timeout for a member that accepted the connection. It is long, because the member is running
     /// but may be busy.</summary>
     private static readonly TimeSpan AnswerPatience = TimeSpan.FromSeconds(30);
 
     private readonly HttpClient _client = shared ?? PeerHttp.CreateClient(options);
-    private readonly EtcdQuestions _etcd = new(options);
+    private readonly EtcdRequests _etcd = new(options);
 
     public async Task<PeerReply<TAnswer>> AskAsync<TQuery, TAnswer>(
         PeerAddress peer, PeerRequest<TQuery, TAnswer> request, TQuery query, CancellationToken token)

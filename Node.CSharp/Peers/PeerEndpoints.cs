@@ -15,7 +15,7 @@ internal static class PeerEndpoints
         var stopping = services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping;
         var gate = new PeerGate(context, logger);
         var info = new InfoEndpoints(context);
-        var questions = new QuestionEndpoints(context, gate);
+        var requests = new RequestEndpoints(context, gate);
         var streams = new CloneGuard(context, gate, new StreamReceiver(context, isMain: true, logger, stopping));
         routes.Add(HttpMethod.Post, PeerPaths.Stream, gate.Upload(streams.HandleAsync));
         var urgent = new StreamReceiver(context, isMain: false, logger, stopping);
@@ -33,7 +33,7 @@ internal static class PeerEndpoints
         {
             routes.Add(
                 request.Method, request.Path,
-                http => etcd.TryServe(http, request) ?? questions.ServeAsync(http, request));
+                http => etcd.TryServe(http, request) ?? requests.ServeAsync(http, request));
         }
 
         if (context.Figures is { } figures)
@@ -41,7 +41,7 @@ internal static class PeerEndpoints
             Task<object?> Read(object query) => Task.FromResult<object?>(figures(((FiguresQuery)query).Since));
             routes.Add(
                 HttpMethod.Get, FiguresQuery.Request.Path,
-                http => questions.ServeAsync(http, FiguresQuery.Request, Read));
+                http => requests.ServeAsync(http, FiguresQuery.Request, Read));
         }
 
         routes.Add(HttpMethod.Get, PeerPaths.Members, info.MembersAsync);

@@ -35,16 +35,16 @@ internal sealed class SnapshotSender(
         var peerMetrics = metrics.ForPeer(PeerHeaders.Hex(options.MemberId), hex);
         using var inFlight = peerMetrics.SnapshotsInFlight.TrackInProgress();
         var problem = "no URL";
-        using var questions = new PeerClient(options, _client);
+        using var requests = new PeerClient(options, _client);
         foreach (var url in peer.Urls)
         {
             try
             {
-                var known = options.Etcd.Contains(peer.Id) ? null : await ValuesOfAsync(questions, peer, either.Token);
+                var known = options.Etcd.Contains(peer.Id) ? null : await ValuesOfAsync(requests, peer, either.Token);
                 (problem, var isLost) = await SendToAsync(
                     installSnapshot, state, values, known, peer, url, peerMetrics, either.Token);
                 if (problem.Length > 0 && known is not null && !isLost
-                    && await questions.AskAsync(peer, PeerCatalog.Position, NoQuery.Value, either.Token) is { Value: { IsBusy: false, Received: null } })
+                    && await requests.AskAsync(peer, PeerCatalog.Position, NoQuery.Value, either.Token) is { Value: { IsBusy: false, Received: null } })
                 {
                     // The peer has kept nothing, so it may lack one of the omitted values.
                     (problem, _) = await SendToAsync(
@@ -81,9 +81,9 @@ internal sealed class SnapshotSender(
     public void Dispose() => _client.Dispose();
 
     /// <summary>Returns the values that a peer has; null if it does not respond.</summary>
-    private static async Task<KnownValues?> ValuesOfAsync(PeerClient questions, PeerAddress peer, CancellationToken token) =>
-        await questions.AskAsync(peer, PeerCatalog.Capacity, NoQuery.Value, token) is { Value: { } capacity }
-            ? new(capacity.Revision, (await questions.AskAsync(peer, PeerCatalog.Position, NoQuery.Value, token)).Value?.Received)
+    private static async Task<KnownValues?> ValuesOfAsync(PeerClient requests, PeerAddress peer, CancellationToken token) =>
+        await requests.AskAsync(peer, PeerCatalog.Capacity, NoQuery.Value, token) is { Value: { } capacity }
+            ? new(capacity.Revision, (await requests.AskAsync(peer, PeerCatalog.Position, NoQuery.Value, token)).Value?.Received)
             : null;
 
     /// <summary>False once the receiver would ignore the snapshot, or is no longer a member.</summary>

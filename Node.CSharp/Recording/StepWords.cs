@@ -40,7 +40,7 @@ internal sealed class StepWords(Func<ulong, string> nameOf)
         StoryFact.PreVoteGranted granted => $"grants its pre-vote to {nameOf(granted.Candidate)} in term {granted.Term}",
         StoryFact.VoteRefused refused =>
             $"refuses its {Vote(refused.IsPreVote)} to {nameOf(refused.Candidate)} in term {refused.Term}: {Show(refused.Reason)}",
-        StoryFact.QuestionIgnored ignored =>
+        StoryFact.VoteRequestIgnored ignored =>
             $"ignores the {Vote(ignored.IsPreVote)} request of {nameOf(ignored.Message.From)} for term {ignored.Message.Term}: "
             + $"{nameOf(ignored.Leader)} is the leader, last heard from {ignored.Intervals} heartbeat intervals ago",
         _ => null,

@@ -68,7 +68,7 @@ internal sealed class BackupPeers(NodeContext node, ReplicatedStore store, Leade
     {
         foreach (var member in Others)
         {
-            var theirs = await LimitAsync(token => HashQuestion.AskAsync(node, calls, member, state.Revision, token), HashTime);
+            var theirs = await LimitAsync(token => HashFetcher.AskAsync(node, calls, member, state.Revision, token), HashTime);
             if (theirs is not null && (theirs.Revision, theirs.CompactRevision) == (state.Revision, state.CompactRevision))
             {
                 if (theirs.Hash != hash)

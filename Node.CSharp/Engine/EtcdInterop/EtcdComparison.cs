@@ -184,7 +184,7 @@ internal sealed class EtcdComparison(
     /// <summary>Compares with another member at the given revision, or at its latest revision if that is lower.</summary>
     private async Task<Answer> AskAsync(Member member, long revision, CancellationToken token)
     {
-        var theirs = await HashQuestion.AskAsync(node, calls, member, revision, token);
+        var theirs = await HashFetcher.AskAsync(node, calls, member, revision, token);
         if (theirs is null)
         {
             return new Answer(member, null, 0, "no response");

@@ -185,7 +185,7 @@ internal sealed class CorruptionMonitor(
     }
 
     private Task<(ulong Id, KeySpaceHash? Hash)[]> AskAsync(Member[] others, long revision, CancellationToken token) =>
-        Task.WhenAll(others.Select(async member => (member.Id, Hash: await HashQuestion.AskAsync(node, calls, member, revision, token))));
+        Task.WhenAll(others.Select(async member => (member.Id, Hash: await HashFetcher.AskAsync(node, calls, member, revision, token))));
 }
 
 /// <summary>Compares hashes of the same history.</summary>

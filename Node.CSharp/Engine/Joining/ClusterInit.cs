@@ -6,7 +6,7 @@ namespace Kv.Node.Engine.Joining;
 
 /// <summary>The steps of <c>kvnode init</c>.</summary>
 /// <param name="request">Called once, and only if a cluster has to be created.</param>
-internal sealed class ClusterInit(IReadOnlyList<Uri> hosts, IPeerQuestions peers, Func<InitRequest> request)
+internal sealed class ClusterInit(IReadOnlyList<Uri> hosts, IPeerRequests peers, Func<InitRequest> request)
 {
     private InitRequest? _request;
 

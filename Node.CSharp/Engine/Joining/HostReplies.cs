@@ -12,7 +12,7 @@ internal sealed class HostReplies(IReadOnlyList<(Uri Url, PeerReply<HostStatus> 
     /// <summary>Null for each host without a valid response.</summary>
     public IEnumerable<HostStatus?> Statuses => replies.Select(host => host.Reply.Value);
 
-    public static async Task<HostReplies> CollectAsync(IReadOnlyList<Uri> hosts, IPeerQuestions peers, CancellationToken token)
+    public static async Task<HostReplies> CollectAsync(IReadOnlyList<Uri> hosts, IPeerRequests peers, CancellationToken token)
     {
         var replies = await Task.WhenAll(hosts.Select(url => peers.AskAsync(new(0, [url]), PeerCatalog.HostStatus, NoQuery.Value, token)));
         return new([.. hosts.Zip(replies)]);

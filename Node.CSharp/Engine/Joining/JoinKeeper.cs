@@ -11,7 +11,7 @@ using Kv.Node.Protocol;
 namespace Kv.Node.Engine.Joining;
 
 /// <summary>The leader's side of joins: carries out the steps of <see cref="JoinRules"/>. It keeps nothing between requests.</summary>
-internal sealed class JoinKeeper(NodeContext node, ReplicationSubsystem replication, MembershipKeeper membership, IPeerQuestions peers)
+internal sealed class JoinKeeper(NodeContext node, ReplicationSubsystem replication, MembershipKeeper membership, IPeerRequests peers)
 {
     /// <summary>Held from a decision until its change is applied.</summary>
     private readonly AsyncMutex _mutex = new();

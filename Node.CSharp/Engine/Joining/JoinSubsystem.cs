@@ -9,7 +9,7 @@ namespace Kv.Node.Engine.Joining;
 
 /// <summary>A member's part in joins: its status, its own promotion, and the progress of others.</summary>
 internal sealed class JoinSubsystem(
-    NodeContext node, IPeerNetwork network, IPeerQuestions peers, ReplicationSubsystem replication, MembershipKeeper membership)
+    NodeContext node, IPeerNetwork network, IPeerRequests peers, ReplicationSubsystem replication, MembershipKeeper membership)
 {
     /// <summary>Under load, even voters lag by this many entries. Only for reports.</summary>
     private const ulong UsualLagMax = 1_000;

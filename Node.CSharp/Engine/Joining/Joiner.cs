@@ -11,7 +11,7 @@ using Kv.Node.Storage;
 namespace Kv.Node.Engine.Joining;
 
 /// <summary>A node with --join and without data. It waits until a leader admits it, or <c>kvnode init</c> makes it the first member.</summary>
-internal sealed class Joiner(NodeOptions options, IPeerQuestions peers, HostServices host, ILogger logger)
+internal sealed class Joiner(NodeOptions options, IPeerRequests peers, HostServices host, ILogger logger)
 {
     public static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(1);
 

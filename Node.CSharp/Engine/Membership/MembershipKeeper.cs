@@ -157,7 +157,7 @@ internal sealed class MembershipKeeper(
         return result;
     }
 
-    private static async Task<MembershipResult?> ForwardAsync(IPeerQuestions peers, PeerAddress leader, MembershipRequest request, CancellationToken token)
+    private static async Task<MembershipResult?> ForwardAsync(IPeerRequests peers, PeerAddress leader, MembershipRequest request, CancellationToken token)
     {
         var reply = await peers.AskAsync(leader, PeerCatalog.ChangeMembership, MembershipRequestDocument.Of(request), token);
         return reply.Outcome == PeerOutcome.NoResponse ? throw EtcdErrors.TimeoutDueToConnectionLost : reply.Value?.ToResult();

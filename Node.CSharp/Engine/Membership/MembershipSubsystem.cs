@@ -18,7 +18,7 @@ internal sealed class MembershipSubsystem
     private readonly ReplicatedStore _store;
 
     public MembershipSubsystem(
-        NodeContext node, NodeStorage storage, IPeerNetwork network, IPeerQuestions peers, PipelineSubsystem pipeline,
+        NodeContext node, NodeStorage storage, IPeerNetwork network, IPeerRequests peers, PipelineSubsystem pipeline,
         ReplicationSubsystem replication, LeaseKeeper leases, MemberQuotas quotas)
     {
         (_node, _pipeline, _store) = (node, pipeline, replication.Store);

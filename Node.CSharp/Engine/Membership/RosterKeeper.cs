@@ -12,7 +12,7 @@ namespace Kv.Node.Engine.Membership;
 /// <summary>Keeps members with different histories apart: stores this member's <see cref="Roster"/>, exchanges it with the
 /// peers, and acts on the core's verdicts. Thread-safe.</summary>
 internal sealed class RosterKeeper(
-    NodeContext node, RosterFile file, Roster stored, ReplicatedStore store, RaftLoop raft, LogWriter log, IPeerQuestions peers)
+    NodeContext node, RosterFile file, Roster stored, ReplicatedStore store, RaftLoop raft, LogWriter log, IPeerRequests peers)
 {
     /// <summary>Interval at which failed writes and exchanges are repeated.</summary>
     public static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(1);

@@ -5,7 +5,7 @@ using Kv.Node.Protocol;
 namespace Kv.Node.Engine.Replication;
 
 /// <summary>Sends requests to other members, mainly to the current leader.</summary>
-internal sealed class PeerCalls(NodeContext node, ReplicatedStore store, Leadership leadership, IPeerQuestions peers)
+internal sealed class PeerCalls(NodeContext node, ReplicatedStore store, Leadership leadership, IPeerRequests peers)
 {
     /// <summary>Sends a request to the leader, and retries with the next leader if it does not respond or loses
     /// leadership.</summary>
@@ -14,7 +14,7 @@ internal sealed class PeerCalls(NodeContext node, ReplicatedStore store, Leaders
     /// <exception cref="EtcdException">There is no leader, or no response within the request timeout.</exception>
     public async ValueTask<T> AskLeaderAsync<T>(
         Func<CancellationToken, Task<T?>> here,
-        Func<IPeerQuestions, PeerAddress, CancellationToken, Task<T?>> there,
+        Func<IPeerRequests, PeerAddress, CancellationToken, Task<T?>> there,
         CancellationToken token)
         where T : class
     {
@@ -41,7 +41,7 @@ internal sealed class PeerCalls(NodeContext node, ReplicatedStore store, Leaders
     /// <summary>Sends a request once to the current leader, if that is another member.</summary>
     /// <returns>The response, or null.</returns>
     public async ValueTask<T?> AskOtherLeaderAsync<T>(
-        Func<IPeerQuestions, PeerAddress, CancellationToken, Task<T?>> question, CancellationToken token)
+        Func<IPeerRequests, PeerAddress, CancellationToken, Task<T?>> send, CancellationToken token)
         where T : class
     {
         var leader = leadership.Leader;
@@ -49,7 +49,7 @@ internal sealed class PeerCalls(NodeContext node, ReplicatedStore store, Leaders
         {
             if (member.Id == leader && leader != node.MemberId)
             {
-                return await question(peers, PeerAddress.Of(member), token);
+                return await send(peers, PeerAddress.Of(member), token);
             }
         }
 
@@ -59,12 +59,12 @@ internal sealed class PeerCalls(NodeContext node, ReplicatedStore store, Leaders
     /// <summary>Waits for the leader's response only while it is the leader. A failed leader may accept a request and
     /// never respond, and its successor is usually elected long before the request times out.</summary>
     private async ValueTask<T?> AskWhileLeadingAsync<T>(
-        Func<IPeerQuestions, PeerAddress, CancellationToken, Task<T?>> question, CancellationToken token)
+        Func<IPeerRequests, PeerAddress, CancellationToken, Task<T?>> send, CancellationToken token)
         where T : class
     {
         var leader = leadership.Leader;
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(token);
-        var answer = AskOtherLeaderAsync(question, limit.Token).AsTask();
+        var answer = AskOtherLeaderAsync(send, limit.Token).AsTask();
         while (!answer.IsCompleted)
         {
             // Do not use Task.WhenAny: it may continue on the thread pool, which does not exist in simulations.

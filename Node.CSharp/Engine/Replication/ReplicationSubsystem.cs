@@ -26,7 +26,7 @@ internal sealed class ReplicationSubsystem
     private IDisposable? _recorderThread;
 
     public ReplicationSubsystem(
-        NodeContext node, NodeStorage storage, IPeerNetwork network, IPeerQuestions peers, PipelineSubsystem pipeline, SnapshotExchange snapshots,
+        NodeContext node, NodeStorage storage, IPeerNetwork network, IPeerRequests peers, PipelineSubsystem pipeline, SnapshotExchange snapshots,
         ValueSubsystem values, TimeIndex times, ClusterClock clock)
     {
         (_node, _pipeline, Values, Times, Clock) = (node, pipeline, values, times, clock);

@@ -14,7 +14,7 @@ namespace Kv.Node.Engine.Snapshots;
 /// <param name="open">Creates a reader of the log.</param>
 /// <param name="latest">Returns the latest state of Raft.</param>
 internal sealed class LogSender(
-    NodeContext node, WalOptions options, Func<AppliedLog> open, SnapshotKeeper snapshots, IPeerNetwork network, IPeerQuestions peers,
+    NodeContext node, WalOptions options, Func<AppliedLog> open, SnapshotKeeper snapshots, IPeerNetwork network, IPeerRequests peers,
     Func<RaftState> latest)
 {
     /// <summary>How long an interrupted transfer waits for the other member. Until then, the leader keeps the

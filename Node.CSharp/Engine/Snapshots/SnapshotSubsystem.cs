@@ -9,7 +9,7 @@ namespace Kv.Node.Engine.Snapshots;
 internal sealed class SnapshotSubsystem
 {
     public SnapshotSubsystem(
-        NodeContext node, NodeStorage storage, IPeerNetwork network, IPeerQuestions peers, PipelineSubsystem pipeline, Func<RaftState> raft)
+        NodeContext node, NodeStorage storage, IPeerNetwork network, IPeerRequests peers, PipelineSubsystem pipeline, Func<RaftState> raft)
     {
         Reserve = new DiskReserve(node, () => storage.Values.Space, () => pipeline.Log.QueuedBytes);
         Keeper = new SnapshotKeeper(node, storage.Snapshots, pipeline.Log, storage.State.AppliedIndex, storage.Snapshots.CurrentBytes)

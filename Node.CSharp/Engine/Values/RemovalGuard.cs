@@ -7,7 +7,7 @@ namespace Kv.Node.Engine.Values;
 
 /// <summary>Prevents the removal of the last member that has a value. Hashes cannot show this: they cover only checksums of values.</summary>
 /// <param name="latest">Returns the latest state.</param>
-internal sealed class RemovalGuard(NodeContext node, FileRepair repair, IPeerQuestions peers, Func<StoreState> latest)
+internal sealed class RemovalGuard(NodeContext node, FileRepair repair, IPeerRequests peers, Func<StoreState> latest)
 {
     public ValueStatus Status => new(latest().Revision, repair.IsComplete);
 

@@ -8,7 +8,7 @@ using Kv.Node.Storage.Values;
 namespace Kv.Node.Engine.Values;
 
 /// <summary>Gets the values that are damaged on this member from the others, and gives them those that they have lost.</summary>
-internal sealed class ValueRepair(NodeContext node, ValueDirectory files, IPeerQuestions peers, Func<StoreState> latest) : IValueSource
+internal sealed class ValueRepair(NodeContext node, ValueDirectory files, IPeerRequests peers, Func<StoreState> latest) : IValueSource
 {
     /// <summary>The member that returned the last value, which gets the next request first.</summary>
     private ulong _source;

@@ -14,7 +14,7 @@ internal sealed class ValueSubsystem
 
     /// <param name="advanceLog">Appends an entry that changes nothing.</param>
     public ValueSubsystem(
-        NodeContext node, NodeStorage storage, IPeerQuestions peers, ValueRepair repair, PipelineSubsystem pipeline, SnapshotSubsystem snapshots,
+        NodeContext node, NodeStorage storage, IPeerRequests peers, ValueRepair repair, PipelineSubsystem pipeline, SnapshotSubsystem snapshots,
         Action advanceLog)
     {
         var (files, applier) = (storage.Values, pipeline.Applier);

@@ -79,7 +79,7 @@ internal static class EtcdChecks
     /// have.</summary>
     private static async Task<(KeySpaceHash? Theirs, KeySpaceHash? Ours)> HashesAsync(HttpClient client, Uri other, Uri own, long revision)
     {
-        var theirs = await HashQuestion.AskAsync(asked => AskAsync(client, other, asked), revision, TimeProvider.System, default);
+        var theirs = await HashFetcher.AskAsync(asked => AskAsync(client, other, asked), revision, TimeProvider.System, default);
         return (theirs, theirs is null ? null : (await AskAsync(client, own, theirs.Revision)).At(theirs.Revision));
     }
 

@@ -17,15 +17,15 @@ internal sealed class EtcdEndpoints(PeerServerContext context, PeerGate gate, Ca
     public const string Protobuf = "application/protobuf";
 
     /// <summary>Maximum size of a request body.</summary>
-    private const int QuestionBytesMax = 64 * 1024;
+    private const int QueryBytesMax = 64 * 1024;
 
     /// <summary>Whether this cluster has etcd members, whose requests do not identify the sender.</summary>
     private bool HasEtcd => context.Handler.State.Etcd is not null;
 
-    private bool IsLeaseQuestion(HttpContext http) => HasEtcd && http.Request.ContentType == Protobuf;
+    private bool IsLeaseQuery(HttpContext http) => HasEtcd && http.Request.ContentType == Protobuf;
 
     /// <summary>Returns true for a request without a sender id, if the cluster has etcd members.</summary>
-    private bool IsOpenQuestion(HttpContext http) => HasEtcd && !http.Request.Headers.ContainsKey(PeerHeaders.From);
+    private bool IsOpenQuery(HttpContext http) => HasEtcd && !http.Request.Headers.ContainsKey(PeerHeaders.From);
 
     /// <summary>GET /raft/stream/msgapp/… and /raft/stream/message/…: sends messages until the connection ends.</summary>
     public async Task StreamAsync(HttpContext http)
@@ -79,9 +79,9 @@ internal sealed class EtcdEndpoints(PeerServerContext context, PeerGate gate, Ca
 
     /// <summary>Serves a request that arrived in etcd's own format; returns null for any other.</summary>
     public Task? TryServe(HttpContext http, PeerRequest request) =>
-        request == PeerCatalog.RenewLeases && IsLeaseQuestion(http) ? RenewLeaseAsync(http)
-        : request == PeerCatalog.LeaseTimeToLive && IsLeaseQuestion(http) ? LeaseTimeToLiveAsync(http)
-        : request == PeerCatalog.Hash && IsOpenQuestion(http) ? HashAsync(http)
+        request == PeerCatalog.RenewLeases && IsLeaseQuery(http) ? RenewLeaseAsync(http)
+        : request == PeerCatalog.LeaseTimeToLive && IsLeaseQuery(http) ? LeaseTimeToLiveAsync(http)
+        : request == PeerCatalog.Hash && IsOpenQuery(http) ? HashAsync(http)
         : null;
 
     /// <summary>POST /leases.</summary>
@@ -198,11 +198,11 @@ internal sealed class EtcdEndpoints(PeerServerContext context, PeerGate gate, Ca
     private IEnumerable<ByteString> KeysOf(LeaseTimeToLiveRequest request) =>
         request.Keys ? context.Handler.State.LeaseKeys(request.ID).Select(key => UnsafeByteOperations.UnsafeWrap(key)) : [];
 
-    private async Task AnswerAsync<TQuestion>(
-        HttpContext http, MessageParser<TQuestion> parser, Func<TQuestion, CancellationToken, Task<(int Status, IMessage? Answer)>> answer)
-        where TQuestion : IMessage<TQuestion>
+    private async Task AnswerAsync<TQuery>(
+        HttpContext http, MessageParser<TQuery> parser, Func<TQuery, CancellationToken, Task<(int Status, IMessage? Answer)>> answer)
+        where TQuery : IMessage<TQuery>
     {
-        if (http.Request.ContentLength is not { } length || length > QuestionBytesMax)
+        if (http.Request.ContentLength is not { } length || length > QueryBytesMax)
         {
             await gate.RefuseAsync(http, StatusCodes.Status413PayloadTooLarge, "the request body is too large or has no Content-Length");
             return;

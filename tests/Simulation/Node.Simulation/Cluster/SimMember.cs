@@ -245,13 +245,13 @@ internal sealed class SimMember
             FillSecretly = _chance.NextBytes,
             CheckHeap = () => new HeapAdvice(Defragment: true, SlowDown: Clock.GetUtcNow().Second % 10 == 9),
         };
-        var questions = new MemberQuestions(_world, this, process);
-        Joiner = _options.Joins ? new Joiner(_options, questions, host, _world.LoggerOf(this)) : null;
+        var requests = new MemberRequests(_world, this, process);
+        Joiner = _options.Joins ? new Joiner(_options, requests, host, _world.LoggerOf(this)) : null;
         NodeStorage storage;
         try
         {
             storage = await NodeStorage.OpenAsync(
-                _options, questions, Disk, host, _world.LoggerOf(this), CancellationToken.None, Wal, Values, Joiner is null ? null : JoinAsync);
+                _options, requests, Disk, host, _world.LoggerOf(this), CancellationToken.None, Wal, Values, Joiner is null ? null : JoinAsync);
         }
         catch (Exception error) when (Kv.Node.Hosting.StartFailure.Explain(error) is { } reason)
         {
@@ -264,7 +264,7 @@ internal sealed class SimMember
         storage.Backup = _world.Bucket is { } bucket ? BucketStore.Of(bucket, this, process) : null;
         Network = new MemberNetwork(_world, this, process);
         var engine = new NodeEngine(
-            _options, storage, Network, questions, Metrics, host, _world.LoggerOf(this));
+            _options, storage, Network, requests, Metrics, host, _world.LoggerOf(this));
 
         // The backup's fault barrier also catches a simulated crash.
         if (process.HasEnded)

@@ -109,14 +109,14 @@ internal sealed class World
     /// <summary>Calls a process and returns its response, as over one TCP connection. If the connection breaks, there
     /// is no response. Calls from clients fail unless the node is ready to serve them.</summary>
     /// <param name="from">The caller's number.</param>
-    /// <param name="question">Runs in the called process.</param>
+    /// <param name="query">Runs in the called process.</param>
     /// <param name="answered">Receives the response.</param>
     public void Call<T>(
-        int from, SimMember to, bool isClient, Func<NodeServices?, Task<T>> question, Action<Answer<T>> answered) =>
-        Call(from, to, () => to.Engine is not null && (!isClient || to.Services is not null), question, answered);
+        int from, SimMember to, bool isClient, Func<NodeServices?, Task<T>> query, Action<Answer<T>> answered) =>
+        Call(from, to, () => to.Engine is not null && (!isClient || to.Services is not null), query, answered);
 
     /// <param name="listens">Whether the port is open when the call arrives.</param>
-    public void Call<T>(int from, SimMember to, Func<bool> listens, Func<NodeServices?, Task<T>> question, Action<Answer<T>> answered)
+    public void Call<T>(int from, SimMember to, Func<bool> listens, Func<NodeServices?, Task<T>> query, Action<Answer<T>> answered)
     {
         void Back(Answer<T> answer)
         {
@@ -139,7 +139,7 @@ internal sealed class World
                 return;
             }
 
-            to.Process!.Run(async () => Back(await AnswerAsync(to, question)));
+            to.Process!.Run(async () => Back(await AnswerAsync(to, query)));
         });
     }
 
@@ -183,11 +183,11 @@ internal sealed class World
         }
     }
 
-    private static async Task<Answer<T>> AnswerAsync<T>(SimMember to, Func<NodeServices?, Task<T>> question)
+    private static async Task<Answer<T>> AnswerAsync<T>(SimMember to, Func<NodeServices?, Task<T>> query)
     {
         try
         {
-            return new Answer<T>(AnswerKind.Value, await question(to.Services));
+            return new Answer<T>(AnswerKind.Value, await query(to.Services));
         }
         catch (Exception error) when (error is EtcdException or DamagedValueException or OperationCanceledException)
         {

@@ -10,7 +10,7 @@ namespace Kv.Simulation.Network;
 /// <summary>The requests of joins and of <c>kvnode init</c>. They go to whichever process listens at an address, with or without
 /// data. Some arrive a second time, long after their sender has ended.</summary>
 /// <param name="from">The number of the sender's location.</param>
-internal sealed class JoinCalls(World world, int from, SimProcess process) : IPeerQuestions
+internal sealed class JoinCalls(World world, int from, SimProcess process) : IPeerRequests
 {
     public Task<PeerReply<TAnswer>> AskAsync<TQuery, TAnswer>(
         PeerAddress peer, PeerRequest<TQuery, TAnswer> request, TQuery query, CancellationToken token)

@@ -58,7 +58,7 @@ internal abstract class Client(World world, History history, int number)
 
     /// <summary>Makes a call that the checkers verify. Some clients send a timeout, like gRPC clients; the others
     /// cancel when they give up. A request that has not been appended by then must never be.</summary>
-    private async Task<Answer<T>> DoAsync<T>(SimMember member, IMessage request, Func<NodeServices, CallToken, Task<T>> question)
+    private async Task<Answer<T>> DoAsync<T>(SimMember member, IMessage request, Func<NodeServices, CallToken, Task<T>> query)
         where T : class, IMessage
     {
         var patience = NextPatience();
@@ -67,7 +67,7 @@ internal abstract class Client(World world, History history, int number)
         var gone = new CancellationTokenSource();
         var answer = await AskAsync(
             member,
-            services => question(
+            services => query(
                 services, sendsTimeout ? services.Engine.Store.TokenWithin(TimeSpan.FromTicks(patience), default) : new CallToken(gone.Token)),
             patience);
         if (answer.Kind == AnswerKind.Silence && !sendsTimeout)
@@ -83,12 +83,12 @@ internal abstract class Client(World world, History history, int number)
     }
 
     protected async Task<Answer<T>> AskAsync<T>(
-        SimMember member, Func<NodeServices, Task<T>> question, long patience = Patience)
+        SimMember member, Func<NodeServices, Task<T>> query, long patience = Patience)
     {
         var done = new TaskCompletionSource<Answer<T>>();
         void End(Answer<T> answer) => world.Clients.Run(() => done.TrySetResult(answer));
         world.Events.After(patience, () => End(new Answer<T>(AnswerKind.Silence)));
-        world.Call(Links.Clients, member, isClient: true, services => AskServing(services!, question), End);
+        world.Call(Links.Clients, member, isClient: true, services => AskServing(services!, query), End);
         var answer = await done.Task;
         if (answer.Kind == AnswerKind.Refused)
         {
@@ -114,6 +114,6 @@ internal abstract class Client(World world, History history, int number)
     /// <summary>A random member, up or down.</summary>
     protected SimMember AnyMember() => Chance.Pick([.. world.Members.Where(member => !member.IsGone)]);
 
-    private static Task<T> AskServing<T>(NodeServices services, Func<NodeServices, Task<T>> question) =>
-        services.Engine.Leadership.IsLearner ? throw EtcdErrors.NotSupportedForLearner : question(services);
+    private static Task<T> AskServing<T>(NodeServices services, Func<NodeServices, Task<T>> query) =>
+        services.Engine.Leadership.IsLearner ? throw EtcdErrors.NotSupportedForLearner : query(services);
 }

@@ -20,7 +20,7 @@ internal sealed class PeerDocumentTarget() : Target("peer-document")
             call => call.ToRequest() is { PeerUrls: var urls } request ? $"{request.Action} {string.Join(',', urls.Select(url => url.Length))}" : ""),
         Document(CatalogJson.Default.LeaseRenewalRequest, new LeaseRenewalRequest([1, -2]), call => $"{call.Ids.Length}"),
         Document(CatalogJson.Default.LeaseQuery, new LeaseQuery(7), call => $"{call.Id == 0}"),
-        Document(CatalogJson.Default.HashQuery, new HashQuery(5), question => $"{question.Revision > 0}"),
+        Document(CatalogJson.Default.HashQuery, new HashQuery(5), query => $"{query.Revision > 0}"),
         Document(PeerJson.Default.MemberDocumentArray, [MemberDocument.Of(Sample)],
             documents => string.Join(',', documents.Select(document => Show(document.ToMember())))),
         Document(CatalogJson.Default.MembershipResultDocument, MembershipResultDocument.Of(new MembershipResult([Sample], 9)), Show),

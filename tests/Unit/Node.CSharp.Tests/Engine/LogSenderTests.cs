@@ -117,7 +117,7 @@ public sealed class LogSenderTests : IDisposable
     }
 
     /// <summary>Each request fails after a minute.</summary>
-    private sealed class UnreachableFollower : IPeerQuestions
+    private sealed class UnreachableFollower : IPeerRequests
     {
         public ManualClock Clock { get; } = new();
 

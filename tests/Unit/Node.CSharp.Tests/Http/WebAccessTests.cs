@@ -13,8 +13,8 @@ public sealed class WebAccessTests
     {
         await using var node = await RunningNode.StartAsync();
 
-        using var question = await SendAsync(node, HttpMethod.Options, "v3/kv/put", "http://page.example");
-        Assert.Null(Header(question.Headers, "Access-Control-Allow-Origin"));
+        using var query = await SendAsync(node, HttpMethod.Options, "v3/kv/put", "http://page.example");
+        Assert.Null(Header(query.Headers, "Access-Control-Allow-Origin"));
         using var read = await SendAsync(node, HttpMethod.Get, "health", "http://page.example");
         Assert.Equal(HttpStatusCode.Forbidden, read.StatusCode);
         Assert.Equal(403, await PutAsync(node, "http://page.example", "cors", "*/*"));
@@ -56,11 +56,11 @@ public sealed class WebAccessTests
     {
         await using var node = await RunningNode.StartAsync(configure: AnyOrigin);
 
-        using var question = await SendAsync(node, HttpMethod.Options, "v3/kv/put", "http://page.example");
-        Assert.Equal(HttpStatusCode.OK, question.StatusCode);
-        Assert.Equal("*", Header(question.Headers, "Access-Control-Allow-Origin"));
-        Assert.Equal("POST, GET, OPTIONS, PUT, DELETE", Header(question.Headers, "Access-Control-Allow-Methods"));
-        Assert.Equal("accept, content-type, authorization", Header(question.Headers, "Access-Control-Allow-Headers"));
+        using var query = await SendAsync(node, HttpMethod.Options, "v3/kv/put", "http://page.example");
+        Assert.Equal(HttpStatusCode.OK, query.StatusCode);
+        Assert.Equal("*", Header(query.Headers, "Access-Control-Allow-Origin"));
+        Assert.Equal("POST, GET, OPTIONS, PUT, DELETE", Header(query.Headers, "Access-Control-Allow-Methods"));
+        Assert.Equal("accept, content-type, authorization", Header(query.Headers, "Access-Control-Allow-Headers"));
         using var answer = await SendAsync(node, HttpMethod.Get, "health", "http://page.example");
         Assert.Equal("*", Header(answer.Headers, "Access-Control-Allow-Origin"));
     }

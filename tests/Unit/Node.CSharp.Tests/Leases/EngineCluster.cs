@@ -73,7 +73,7 @@ internal sealed class EngineCluster : IAsyncDisposable
         var storage = Task.Run(() => NodeStorage.OpenAsync(
             _options[i], new NoClusters(), new PhysicalDisk(), host, NullLogger.Instance, CancellationToken.None)).GetAwaiter().GetResult();
         Engines[i] = new NodeEngine(
-            _options[i], storage, new Network(this), new Questions(this), new NodeMetrics(), host, NullLogger.Instance);
+            _options[i], storage, new Network(this), new PeerRequests(this), new NodeMetrics(), host, NullLogger.Instance);
         Engines[i]!.Start();
     }
 
@@ -217,7 +217,7 @@ internal sealed class EngineCluster : IAsyncDisposable
 }
 
 /// <summary>Requests to disconnected members are never answered.</summary>
-internal sealed class Questions(EngineCluster cluster) : IPeerQuestions
+internal sealed class PeerRequests(EngineCluster cluster) : IPeerRequests
 {
     public async Task<PeerReply<TAnswer>> AskAsync<TQuery, TAnswer>(
         PeerAddress peer, PeerRequest<TQuery, TAnswer> request, TQuery query, CancellationToken token)

@@ -276,7 +276,7 @@ internal sealed partial class PermissionRun
         var (key, end) = _random.Interval();
         end = end.IsEmpty ? Zero : end;
         var path = _random.OneOf("folder", "search", "changes", "queues", "leases");
-        var question = new JsonObject
+        var query = new JsonObject
         {
             ["key"] = key.ToBase64(),
             ["rangeEnd"] = end.ToBase64(),
@@ -288,11 +288,11 @@ internal sealed partial class PermissionRun
             ["to"] = _revision,
         };
         using var request = new HttpRequestMessage(HttpMethod.Post, $"console/api/{path}");
-        request.Content = JsonContent.Create(question);
+        request.Content = JsonContent.Create(query);
         request.Headers.TryAddWithoutValidation("Authorization", _user.Token);
         using var response = await _node.Http.SendAsync(request);
         var answer = JsonNode.Parse(await response.Content.ReadAsStringAsync())!;
-        var context = $"{Position}: {path} {question.ToJsonString()} returned {answer.ToJsonString()}";
+        var context = $"{Position}: {path} {query.ToJsonString()} returned {answer.ToJsonString()}";
         Assert.True(response.StatusCode is HttpStatusCode.OK or HttpStatusCode.Forbidden, context);
         Assert.True(KeysInJson(answer).All(found => _model.MayRead(found)), context);
         foreach (var lease in answer["leases"]?.AsArray() ?? [])

@@ -5,7 +5,7 @@ using Kv.Node.Protocol;
 namespace Kv.Node.Peers;
 
 /// <summary>Serves the requests of <see cref="PeerCatalog"/> over HTTP.</summary>
-internal sealed class QuestionEndpoints(PeerServerContext context, PeerGate gate)
+internal sealed class RequestEndpoints(PeerServerContext context, PeerGate gate)
 {
     /// <summary>Large enough for a full batch of renewals.</summary>
     private const int RequestBytesMax = 64 * 1024;

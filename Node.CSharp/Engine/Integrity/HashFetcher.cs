@@ -7,7 +7,7 @@ namespace Kv.Node.Engine.Integrity;
 
 /// <summary>Requests the hash of a member's keys at a revision, or at the member's latest revision if that is lower.
 /// Both Kv and etcd members reject revisions that they do not have.</summary>
-internal static class HashQuestion
+internal static class HashFetcher
 {
     /// <summary>Number of retries for a revision that the member does not have yet. Usually it is just being applied.</summary>
     private const int CatchUpTries = 10;

@@ -11,7 +11,7 @@ using Microsoft.Extensions.Logging;
 namespace Kv.Simulation.Network;
 
 /// <summary>The requests of a process to other members, as over HTTP.</summary>
-internal sealed class MemberQuestions(World world, SimMember self, SimProcess process) : IPeerQuestions, IClusterSearch
+internal sealed class MemberRequests(World world, SimMember self, SimProcess process) : IPeerRequests, IClusterSearch
 {
     private static readonly PeerRequest[] KnownToEtcd =
         [PeerCatalog.RenewLeases, PeerCatalog.LeaseTimeToLive, PeerCatalog.ChangeMembership, PeerCatalog.Hash];

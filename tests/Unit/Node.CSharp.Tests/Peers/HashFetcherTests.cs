@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Kv.Node.Tests.Peers;
 
-public sealed class HashQuestionTests
+public sealed class HashFetcherTests
 {
     private static readonly HashAnswer Future = new(null, IsFuture: true);
 
@@ -23,7 +23,7 @@ public sealed class HashQuestionTests
             : new HashAnswer(new EtcdHashAnswer(new EtcdAnswerHeader(1, 0, Newest, 2), (uint)revision, -1, 0), IsFuture: false));
 
         Assert.Equal(
-            new KeySpaceHash((uint)answered, -1, answered), await HashQuestion.AskAsync(Answer, asked, TimeProvider.System, default));
+            new KeySpaceHash((uint)answered, -1, answered), await HashFetcher.AskAsync(Answer, asked, TimeProvider.System, default));
     }
 
     [Fact]
@@ -32,7 +32,7 @@ public sealed class HashQuestionTests
         var answers = new Queue<HashAnswer>([Future, Future, new(new EtcdHashAnswer(null, 9, 2, 7), IsFuture: false)]);
 
         Assert.Equal(
-            new KeySpaceHash(9, 2, 7), await HashQuestion.AskAsync(_ => Task.FromResult(answers.Dequeue()), 7, TimeProvider.System, default));
+            new KeySpaceHash(9, 2, 7), await HashFetcher.AskAsync(_ => Task.FromResult(answers.Dequeue()), 7, TimeProvider.System, default));
     }
 
     [Theory]
@@ -45,5 +45,5 @@ public sealed class HashQuestionTests
 
     [Fact]
     public async Task No_answer_is_none() => Assert.Null(
-        await HashQuestion.AskAsync(_ => Task.FromResult(new HashAnswer(null, IsFuture: false)), 7, TimeProvider.System, default));
+        await HashFetcher.AskAsync(_ => Task.FromResult(new HashAnswer(null, IsFuture: false)), 7, TimeProvider.System, default));
 }

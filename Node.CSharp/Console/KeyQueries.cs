@@ -22,7 +22,7 @@ namespace Kv.Node.Console;
 /// <summary>Serves the console's requests for keys that the API could only answer slowly: the folders among a million keys, a
 /// search inside keys and values, the changes between two revisions, and the queues of locks. Responses contain only keys that
 /// the caller may read. They use this member's own state, like serializable reads.</summary>
-internal sealed class KeyQuestions(
+internal sealed class KeyQueries(
     ReplicatedStore store, RevisionTimes revisions, RpcGate gate, ResponseLoader loader, ClusterClock clock)
 {
     /// <summary>Maximum number of folder items per response.</summary>
@@ -52,34 +52,34 @@ internal sealed class KeyQuestions(
     /// <returns>Null if the path is unknown.</returns>
     public Task? TryServe(HttpContext context, string path) => path switch
     {
-        "api/folder" => ServeAsync(context, KeyQuestionsJson.Default.FolderQuestion, Folder, KeyQuestionsJson.Default.FolderAnswer),
-        "api/search" => ServeAsync(context, KeyQuestionsJson.Default.SearchQuestion, SearchAsync, KeyQuestionsJson.Default.FolderAnswer),
-        "api/changes" => ServeAsync(context, KeyQuestionsJson.Default.ChangesQuestion, Changes, KeyQuestionsJson.Default.ChangesAnswer),
-        "api/queues" => ServeAsync(context, KeyQuestionsJson.Default.QueuesQuestion, QueuesAsync, KeyQuestionsJson.Default.QueuesAnswer),
+        "api/folder" => ServeAsync(context, KeyQueriesJson.Default.FolderQuery, Folder, KeyQueriesJson.Default.FolderAnswer),
+        "api/search" => ServeAsync(context, KeyQueriesJson.Default.SearchQuery, SearchAsync, KeyQueriesJson.Default.FolderAnswer),
+        "api/changes" => ServeAsync(context, KeyQueriesJson.Default.ChangesQuery, Changes, KeyQueriesJson.Default.ChangesAnswer),
+        "api/queues" => ServeAsync(context, KeyQueriesJson.Default.QueuesQuery, QueuesAsync, KeyQueriesJson.Default.QueuesAnswer),
         "api/tasks" => ServeAsync(
-            context, KeyQuestionsJson.Default.TasksQuestion, TasksAsync,
-            KeyQuestionsJson.Default.TasksAnswer),
+            context, KeyQueriesJson.Default.TasksQuery, TasksAsync,
+            KeyQueriesJson.Default.TasksAnswer),
         "api/leases" => ServeAsync(
-            context, KeyQuestionsJson.Default.SearchQuestion, Leases, KeyQuestionsJson.Default.LeasesAnswer),
+            context, KeyQueriesJson.Default.SearchQuery, Leases, KeyQueriesJson.Default.LeasesAnswer),
         "api/times" => ServeTimesAsync(context),
         _ => null,
     };
 
-    private async ValueTask<TasksAnswer> TasksAsync(TasksQuestion question, Caller caller, CallToken token)
+    private async ValueTask<TasksAnswer> TasksAsync(TasksQuery query, Caller caller, CallToken token)
     {
         using var memory = await loader.BeginStreamAsync(ResponseLoader.ScanBytes, recipient: null, token);
         var overview = new TaskOverview(store, caller, clock.GetUtcNow().UtcDateTime);
         // Parsing many records takes too long for a thread that serves connections.
-        return await Task.Run(() => overview.FindAsync(question, token).AsTask(), token);
+        return await Task.Run(() => overview.FindAsync(query, token).AsTask(), token);
     }
 
-    private FolderAnswer Folder(FolderQuestion question, Caller caller)
+    private FolderAnswer Folder(FolderQuery query, Caller caller)
     {
         var state = store.State;
-        var limit = Math.Clamp(question.Limit, 1, ItemsMax);
+        var limit = Math.Clamp(query.Limit, 1, ItemsMax);
         List<FolderItem> items = [];
         ReadOnlyMemory<byte> next = default;
-        foreach (var (key, rangeEnd) in Readable(state, caller, question))
+        foreach (var (key, rangeEnd) in Readable(state, caller, query))
         {
             // A folder may continue in the next part that the caller may read.
             var continues = items is [.., { Folder.IsEmpty: false } last] && key.Span.StartsWith(last.Folder.Span);
@@ -89,7 +89,7 @@ internal sealed class KeyQuestions(
                 break;
             }
 
-            var reply = Folder(state, question, key, rangeEnd, limit - items.Count + (continues ? 1 : 0));
+            var reply = Folder(state, query, key, rangeEnd, limit - items.Count + (continues ? 1 : 0));
             foreach (var item in reply.Items)
             {
                 if (items is [.., { Folder.IsEmpty: false } same] && same.Folder.Span.SequenceEqual(item.Folder.Span))
@@ -113,13 +113,13 @@ internal sealed class KeyQuestions(
     }
 
     private static FolderReply Folder(
-        StoreState state, FolderQuestion question, ReadOnlyMemory<byte> key, ReadOnlyMemory<byte> rangeEnd, int limit)
+        StoreState state, FolderQuery query, ReadOnlyMemory<byte> key, ReadOnlyMemory<byte> rangeEnd, int limit)
     {
         var (error, reply) = state.Folder(new FolderRequest(key, rangeEnd)
         {
-            PrefixLength = Math.Max(0, question.PrefixLength),
-            Separator = question.Separator,
-            Revision = question.Revision,
+            PrefixLength = Math.Max(0, query.PrefixLength),
+            Separator = query.Separator,
+            Revision = query.Revision,
             Limit = limit,
         });
         StoreErrors.ThrowIfAny(error);
@@ -134,23 +134,23 @@ internal sealed class KeyQuestions(
 
     /// <summary>Returns the parts of a range that the caller may read.</summary>
     /// <exception cref="EtcdException">The caller may not read any key in the range.</exception>
-    private static (ReadOnlyMemory<byte> Key, ReadOnlyMemory<byte> RangeEnd)[] Readable(StoreState state, Caller caller, KeyQuestion question)
+    private static (ReadOnlyMemory<byte> Key, ReadOnlyMemory<byte> RangeEnd)[] Readable(StoreState state, Caller caller, KeyQuery query)
     {
-        var (error, parts) = state.Auth.ReadableParts(caller, question.Key, question.RangeEnd);
+        var (error, parts) = state.Auth.ReadableParts(caller, query.Key, query.RangeEnd);
         StoreErrors.ThrowIfAny(error);
         return parts;
     }
 
     /// <summary>Finds the keys that contain a text, ignoring case.</summary>
-    private async ValueTask<FolderAnswer> SearchAsync(SearchQuestion question, Caller caller, CallToken token)
+    private async ValueTask<FolderAnswer> SearchAsync(SearchQuery query, Caller caller, CallToken token)
     {
-        using var memory = question.InValues ? await loader.BeginStreamAsync(ResponseLoader.ScanBytes, recipient: null, token) : null;
+        using var memory = query.InValues ? await loader.BeginStreamAsync(ResponseLoader.ScanBytes, recipient: null, token) : null;
         var state = store.State;
-        var limit = Math.Clamp(question.Limit, 1, ItemsMax);
-        var text = new TextSearch(question.Text);
+        var limit = Math.Clamp(query.Limit, 1, ItemsMax);
+        var text = new TextSearch(query.Text);
         List<FolderItem> items = [];
         var (keys, bytes) = (0, 0L);
-        foreach (var (key, rangeEnd) in Readable(state, caller, question))
+        foreach (var (key, rangeEnd) in Readable(state, caller, query))
         {
             var next = key;
             while (!next.IsEmpty)
@@ -161,12 +161,12 @@ internal sealed class KeyQuestions(
                 }
 
                 // Without a separator, a folder is a plain list of keys.
-                var reply = Folder(state, new FolderQuestion { Revision = question.Revision }, next, rangeEnd, SearchedAtOnce);
+                var reply = Folder(state, new FolderQuery { Revision = query.Revision }, next, rangeEnd, SearchedAtOnce);
                 next = reply.Next;
                 foreach (var item in reply.Items)
                 {
                     keys++;
-                    var inValue = question.InValues && !RowFacts.HasSecret(item.Row);
+                    var inValue = query.InValues && !RowFacts.HasSecret(item.Row);
                     bytes += inValue ? item.Row.ValueLength : 0;
                     if (text.IsIn(item.Row.Key.Span)
                         || (inValue && text.IsIn((await store.Values.ReadAsync(item.Row, token)).Span)))
@@ -186,18 +186,18 @@ internal sealed class KeyQuestions(
         return AnswerOf(state, items, default);
     }
 
-    private ChangesAnswer Changes(ChangesQuestion question, Caller caller)
+    private ChangesAnswer Changes(ChangesQuery query, Caller caller)
     {
         var state = store.State;
-        var readable = Readable(state, caller, question);
+        var readable = Readable(state, caller, query);
         StoreErrors.ThrowIfAny(
-            question.From < state.CompactRevision ? StoreError.Compacted
-            : Math.Max(question.From, question.To) > state.Revision ? StoreError.FutureRevision
+            query.From < state.CompactRevision ? StoreError.Compacted
+            : Math.Max(query.From, query.To) > state.Revision ? StoreError.FutureRevision
             : StoreError.None);
 
         List<ChangedKey> changes = [];
-        var rows = state.RowsFrom(Math.Max(question.From + 1, question.Next), question.NextChange);
-        foreach (var (seen, row) in rows.TakeWhile(row => row.ModRevision <= question.To).Index())
+        var rows = state.RowsFrom(Math.Max(query.From + 1, query.Next), query.NextChange);
+        foreach (var (seen, row) in rows.TakeWhile(row => row.ModRevision <= query.To).Index())
         {
             if (changes.Count >= ChangesMax || seen >= RowsMax)
             {
@@ -206,9 +206,9 @@ internal sealed class KeyQuestions(
 
             // If a key changed several times, report only the last change.
             if (Array.Exists(readable, part => IsWithin(row.Key.Span, part.Key.Span, part.RangeEnd.Span))
-                && state.Get(row.Key, question.To) is var after
+                && state.Get(row.Key, query.To) is var after
                 && (after?.ModRevision ?? row.ModRevision) == row.ModRevision
-                && state.Get(row.Key, question.From) is var before
+                && state.Get(row.Key, query.From) is var before
                 && (before is not null || after is not null))
             {
                 changes.Add(new ChangedKey(row.Key.ToArray(), RowFacts.Of(before), RowFacts.Of(after)));
@@ -219,10 +219,10 @@ internal sealed class KeyQuestions(
     }
 
     /// <summary>Finds the leases with a key that contains a text, ignoring case.</summary>
-    private LeasesAnswer Leases(SearchQuestion question, Caller caller)
+    private LeasesAnswer Leases(SearchQuery query, Caller caller)
     {
         var state = store.State;
-        var text = new TextSearch(question.Text);
+        var text = new TextSearch(query.Text);
         List<string> found = [];
         var searched = 0;
         foreach (var lease in state.Leases)
@@ -235,7 +235,7 @@ internal sealed class KeyQuestions(
             var keys = state.LeaseKeys(lease.Id);
             searched += keys.Length;
             if (Array.Exists(keys, key => text.IsIn(key.Span)
-                && IsWithin(key.Span, question.Key, question.RangeEnd)
+                && IsWithin(key.Span, query.Key, query.RangeEnd)
                 && MayRead(state, caller, key, default)))
             {
                 found.Add(lease.Id.ToString(CultureInfo.InvariantCulture));
@@ -245,7 +245,7 @@ internal sealed class KeyQuestions(
         return new LeasesAnswer(found, IsWhole: true);
     }
 
-    private async ValueTask<QueuesAnswer> QueuesAsync(QueuesQuestion question, Caller caller, CallToken token)
+    private async ValueTask<QueuesAnswer> QueuesAsync(QueuesQuery query, Caller caller, CallToken token)
     {
         var claims = Math.Min(store.State.LeaseCount, LockQueues.LeasesMax);
         var delivery = await loader.BeginStreamAsync(
@@ -253,7 +253,7 @@ internal sealed class KeyQuestions(
         try
         {
             var now = clock.GetUtcNow().ToUnixTimeMilliseconds();
-            var answer = await new LockQueues(store, revisions, caller, now).FindAsync(question, token);
+            var answer = await new LockQueues(store, revisions, caller, now).FindAsync(query, token);
             delivery.IsSending = true;
             token.Recipient!.KeepUntilSent(delivery);
             return answer;
@@ -281,26 +281,26 @@ internal sealed class KeyQuestions(
     public static bool IsWithin(ReadOnlySpan<byte> key, ReadOnlySpan<byte> start, ReadOnlySpan<byte> end) =>
         key.SequenceCompareTo(start) >= 0 && (end is [0] || key.SequenceCompareTo(end) < 0);
 
-    private Task ServeAsync<TQuestion, TAnswer>(
-        HttpContext context, JsonTypeInfo<TQuestion> questions, Func<TQuestion, Caller, TAnswer> answer, JsonTypeInfo<TAnswer> answers)
-        where TQuestion : KeyQuestion =>
-        ServeAsync(context, questions, (question, caller, _) => new ValueTask<TAnswer>(answer(question, caller)), answers);
+    private Task ServeAsync<TQuery, TAnswer>(
+        HttpContext context, JsonTypeInfo<TQuery> queries, Func<TQuery, Caller, TAnswer> answer, JsonTypeInfo<TAnswer> answers)
+        where TQuery : KeyQuery =>
+        ServeAsync(context, queries, (query, caller, _) => new ValueTask<TAnswer>(answer(query, caller)), answers);
 
-    private async Task ServeAsync<TQuestion, TAnswer>(
+    private async Task ServeAsync<TQuery, TAnswer>(
         HttpContext context,
-        JsonTypeInfo<TQuestion> questions,
-        Func<TQuestion, Caller, CallToken, ValueTask<TAnswer>> answer,
+        JsonTypeInfo<TQuery> queries,
+        Func<TQuery, Caller, CallToken, ValueTask<TAnswer>> answer,
         JsonTypeInfo<TAnswer> answers)
-        where TQuestion : KeyQuestion
+        where TQuery : KeyQuery
     {
         context.Response.Headers.CacheControl = "no-store";
         using var recipient = new HttpRecipient(context);
         try
         {
-            var question = HttpMethods.IsPost(context.Request.Method)
-                ? await JsonSerializer.DeserializeAsync(context.Request.Body, questions, context.RequestAborted)
+            var query = HttpMethods.IsPost(context.Request.Method)
+                ? await JsonSerializer.DeserializeAsync(context.Request.Body, queries, context.RequestAborted)
                 : null;
-            if (question is not { Key.Length: > 0, RangeEnd.Length: > 0 })
+            if (query is not { Key.Length: > 0, RangeEnd.Length: > 0 })
             {
                 await JsonErrors.WriteAsync(context.Response, StatusCode.InvalidArgument, "expected a key range");
                 return;
@@ -311,7 +311,7 @@ internal sealed class KeyQuestions(
             var found = await gate.ServeAsync(
                 origin,
                 AccessRule.User,
-                caller => answer(question, caller, new CallToken(context.RequestAborted) { Recipient = recipient }),
+                caller => answer(query, caller, new CallToken(context.RequestAborted) { Recipient = recipient }),
                 context.RequestAborted);
             context.Response.ContentType = JsonErrors.ContentType;
             await JsonSerializer.SerializeAsync(context.Response.Body, found, answers, context.RequestAborted);
@@ -342,6 +342,6 @@ internal sealed class KeyQuestions(
         context.Response.Headers.CacheControl = "no-store";
         var times = context.Request.Query["revisions"].ToString().Split(',').Take(TimesMax).Select(text =>
             long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var revision) ? revisions.TimeOf(revision) : null);
-        await TextResponses.JsonAsync(context.Response, JsonSerializer.Serialize(times.ToArray(), KeyQuestionsJson.Default.NullableInt64Array));
+        await TextResponses.JsonAsync(context.Response, JsonSerializer.Serialize(times.ToArray(), KeyQueriesJson.Default.NullableInt64Array));
     }
 }

@@ -6,7 +6,7 @@ using Kv.Core.Secrets;
 namespace Kv.Node.Console;
 
 /// <summary>A key range, as in the API: the end <c>"\0"</c> means no end.</summary>
-internal abstract record KeyQuestion
+internal abstract record KeyQuery
 {
     public byte[] Key { get; init; } = [];
 
@@ -14,7 +14,7 @@ internal abstract record KeyQuestion
 }
 
 /// <summary>Requests the folders and keys in a range.</summary>
-internal sealed record FolderQuestion : KeyQuestion
+internal sealed record FolderQuery : KeyQuery
 {
     /// <summary>Length of the folder's own name, which its keys start with, in bytes.</summary>
     public int PrefixLength { get; init; }
@@ -29,7 +29,7 @@ internal sealed record FolderQuestion : KeyQuestion
 }
 
 /// <summary>Requests the keys in a range that contain a text.</summary>
-internal sealed record SearchQuestion : KeyQuestion
+internal sealed record SearchQuery : KeyQuery
 {
     public byte[] Text { get; init; } = [];
 
@@ -86,7 +86,7 @@ internal sealed record RowFacts(int Size, long ModRevision, string? Lease)
 }
 
 /// <summary>Requests the keys in a range that differ between two revisions.</summary>
-internal sealed record ChangesQuestion : KeyQuestion
+internal sealed record ChangesQuery : KeyQuery
 {
     public long From { get; init; }
 
@@ -107,7 +107,7 @@ internal sealed record ChangesAnswer(IReadOnlyList<ChangedKey> Changes, long? Ne
 internal sealed record ChangedKey(byte[] Key, RowFacts? Before, RowFacts? After);
 
 /// <summary>Requests the clients that hold or wait for locks and elections in a key range.</summary>
-internal sealed record QueuesQuestion : KeyQuestion;
+internal sealed record QueuesQuery : KeyQuery;
 
 /// <param name="Queues">All locks and elections, in no particular order.</param>
 /// <param name="Contenders">The clients of each queue, oldest first.</param>
@@ -156,15 +156,15 @@ internal sealed record LeasesAnswer(IReadOnlyList<string> Leases, bool IsWhole);
 
 [JsonSourceGenerationOptions(
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]
-[JsonSerializable(typeof(FolderQuestion))]
+[JsonSerializable(typeof(FolderQuery))]
 [JsonSerializable(typeof(FolderAnswer))]
-[JsonSerializable(typeof(SearchQuestion))]
-[JsonSerializable(typeof(ChangesQuestion))]
+[JsonSerializable(typeof(SearchQuery))]
+[JsonSerializable(typeof(ChangesQuery))]
 [JsonSerializable(typeof(ChangesAnswer))]
-[JsonSerializable(typeof(QueuesQuestion))]
+[JsonSerializable(typeof(QueuesQuery))]
 [JsonSerializable(typeof(QueuesAnswer))]
-[JsonSerializable(typeof(TasksQuestion))]
+[JsonSerializable(typeof(TasksQuery))]
 [JsonSerializable(typeof(TasksAnswer))]
 [JsonSerializable(typeof(LeasesAnswer))]
 [JsonSerializable(typeof(long?[]))]
-internal sealed partial class KeyQuestionsJson : JsonSerializerContext;
+internal sealed partial class KeyQueriesJson : JsonSerializerContext;

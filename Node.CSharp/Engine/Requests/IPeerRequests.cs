@@ -1,7 +1,7 @@
 namespace Kv.Node.Engine.Requests;
 
 /// <summary>Carries the requests of <see cref="PeerCatalog"/> to other members; the simulator replaces it.</summary>
-internal interface IPeerQuestions
+internal interface IPeerRequests
 {
     Task<PeerReply<TAnswer>> AskAsync<TQuery, TAnswer>(PeerAddress peer, PeerRequest<TQuery, TAnswer> request, TQuery query, CancellationToken token)
         where TQuery : class

@@ -12,7 +12,7 @@ using Kv.Node.Protocol;
 namespace Kv.Node.Peers.Etcd;
 
 /// <summary>Sends requests to an etcd leader in etcd's own format.</summary>
-internal sealed class EtcdQuestions(PeerOptions options) : IDisposable
+internal sealed class EtcdRequests(PeerOptions options) : IDisposable
 {
     /// <summary>etcd takes one lease per request, and one request per connection at a time. Hundreds of TLS handshakes at once
     /// would delay the leader's heartbeats.</summary>
@@ -91,8 +91,8 @@ internal sealed class EtcdQuestions(PeerOptions options) : IDisposable
 
     private async Task<object?> LeaseTimeToLiveAsync(Uri url, ulong leader, long id, CancellationToken token)
     {
-        var question = new LeaseInternalRequest { LeaseTimeToLiveRequest = new LeaseTimeToLiveRequest { ID = id } };
-        var (status, body) = await PostAsync(url, PeerCatalog.LeaseTimeToLive.Path, leader, question, token);
+        var message = new LeaseInternalRequest { LeaseTimeToLiveRequest = new LeaseTimeToLiveRequest { ID = id } };
+        var (status, body) = await PostAsync(url, PeerCatalog.LeaseTimeToLive.Path, leader, message, token);
         return status switch
         {
             HttpStatusCode.OK when LeaseInternalResponse.Parser.ParseFrom(body).LeaseTimeToLiveResponse is { } time =>
@@ -106,7 +106,7 @@ internal sealed class EtcdQuestions(PeerOptions options) : IDisposable
     private async Task<MembershipResult?> PromoteAsync(Uri url, ulong leader, ulong id, CancellationToken token)
     {
         var path = PeerPaths.EtcdPromotion + id.ToString(CultureInfo.InvariantCulture);
-        var (status, body) = await PostAsync(url, path, leader, question: null, token);
+        var (status, body) = await PostAsync(url, path, leader, message: null, token);
         return status switch
         {
             HttpStatusCode.OK => new MembershipResult(
@@ -129,10 +129,10 @@ internal sealed class EtcdQuestions(PeerOptions options) : IDisposable
     }
 
     private async Task<(HttpStatusCode Status, byte[] Body)> PostAsync(
-        Uri url, string path, ulong leader, IMessage? question, CancellationToken token)
+        Uri url, string path, ulong leader, IMessage? message, CancellationToken token)
     {
         using var request = PeerHttp.CreateRequest(HttpMethod.Post, url, path, options, leader);
-        request.Content = new ByteArrayContent(question?.ToByteArray() ?? []);
+        request.Content = new ByteArrayContent(message?.ToByteArray() ?? []);
         request.Content.Headers.ContentType = Protobuf;
         using var response = await _client.SendAsync(request, token);
         return (response.StatusCode, await response.Content.ReadAsByteArrayAsync(token));
