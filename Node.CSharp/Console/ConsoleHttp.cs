@@ -18,7 +18,7 @@ namespace Kv.Node.Console;
 /// <summary>Serves the web console under <c>/console/</c>: its files, and a few requests that the API does not support. For
 /// everything else, its pages use the API like any other client.</summary>
 internal sealed class ConsoleHttp(
-    ReplicatedStore store, NodeOptions options, RpcGate gate, ClusterFigures cluster, LeaderChange leader,
+    ReplicatedStore store, NodeOptions options, RpcGate gate, ClusterStats cluster, LeaderChange leader,
     KeyQueries requests, RpcCatalog rpcs, SignOuts signOuts)
 {
     private const string Root = "/console";

@@ -8,7 +8,7 @@ namespace Kv.Node.Console;
 /// <param name="HasUsers">True if users must log in.</param>
 /// <param name="Name">The cluster's name in the console; may be empty.</param>
 /// <param name="Color">The cluster's color in the console; may be empty.</param>
-/// <param name="Outage">See <see cref="ClusterFigures.FindOutage"/>.</param>
+/// <param name="Outage">See <see cref="ClusterStats.FindOutage"/>.</param>
 /// <param name="HasAuthority">Whether the cluster has its own certificate authority, which clients must be given.</param>
 /// <param name="HasKerberos">Whether people can sign in with their domain accounts.</param>
 internal sealed record ConsoleSettings(
@@ -26,7 +26,7 @@ internal sealed record YamlAnswer(long Line, string? Problem);
 /// <param name="Self">The ID of the responding member.</param>
 /// <param name="Time">The responding member's clock.</param>
 /// <param name="Leader">Null if there is no known leader.</param>
-/// <param name="Outage">See <see cref="ClusterFigures.FindOutage"/>.</param>
+/// <param name="Outage">See <see cref="ClusterStats.FindOutage"/>.</param>
 /// <param name="LeaderSince">When the responding member learned of the leader.</param>
 /// <param name="Revision">The latest revision on the responding member.</param>
 /// <param name="Bytes">Size of keys, values and history.</param>
@@ -60,7 +60,7 @@ internal sealed record AlarmView(string Member, string Kind);
 /// <param name="Figures">The member's last statistics; null if its release has no console or the console is disabled.</param>
 internal sealed record MemberView(
     string Id, string Name, IReadOnlyList<string> PeerUrls, IReadOnlyList<string> ClientUrls, bool IsLearner, bool IsConnected,
-    bool IsJoining, bool IsReporting, string? EtcdRelease, MemberFigures? Figures);
+    bool IsJoining, bool IsReporting, string? EtcdRelease, MemberStats? Figures);
 
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase)]
 [JsonSerializable(typeof(ConsoleSettings))]

@@ -24,7 +24,7 @@ internal sealed class NodeParts : IAsyncDisposable
 {
     private readonly PeerTransport _network;
     private readonly PeerClient _peerClient;
-    private readonly NodeFigures? _figures;
+    private readonly NodeStats? _stats;
     private readonly WebApplication _peers;
     private readonly WebApplication _clients;
     private readonly WebApplication? _clientHttp;
@@ -58,8 +58,8 @@ internal sealed class NodeParts : IAsyncDisposable
         Engine = new NodeEngine(
             options, storage, _network, _peerClient, metrics, host, loggers.CreateLogger<NodeEngine>());
         // The console's pages use the JSON API.
-        _figures = options.Console != NodeOptions.ConsoleOff && options.EnableGrpcGateway
-            ? new NodeFigures(Engine.Context, Engine.Store, Engine.Raft, Engine.Leadership, Engine.Health, TimeProvider.System)
+        _stats = options.Console != NodeOptions.ConsoleOff && options.EnableGrpcGateway
+            ? new NodeStats(Engine.Context, Engine.Store, Engine.Raft, Engine.Leadership, Engine.Health, TimeProvider.System)
             : null;
         var barrier = new FaultBarrier("tasks", metrics, TimeProvider.System, LoggerOf(loggers));
         var tasks = new TaskMetrics(
@@ -109,7 +109,7 @@ internal sealed class NodeParts : IAsyncDisposable
             await port.DisposeAsync();
         }
 
-        await (_figures?.DisposeAsync() ?? ValueTask.CompletedTask);
+        await (_stats?.DisposeAsync() ?? ValueTask.CompletedTask);
         await Engine.DisposeAsync();
         await _network.DisposeAsync();
         _peerClient.Dispose();
@@ -128,7 +128,7 @@ internal sealed class NodeParts : IAsyncDisposable
         });
         var app = builder.Build();
         PeerEndpoints.Map(
-            app, PeerServerContext.Of(Engine, _network, peerOptions, metrics) with { Figures = _figures is { } figures ? figures.Read : null });
+            app, PeerServerContext.Of(Engine, _network, peerOptions, metrics) with { Stats = _stats is { } stats ? stats.Read : null });
         return app;
     }
 
@@ -142,10 +142,10 @@ internal sealed class NodeParts : IAsyncDisposable
 
         var builder = NewBuilder(options, loggers, isInternal: false);
         builder.Services.AddClientApi(Engine);
-        if (_figures is { } figures)
+        if (_stats is { } stats)
         {
             builder.Services
-                .AddSingleton(new ClusterFigures(Engine.Store, Engine.Context, Engine.Leadership, Engine.Health, Engine.Quota, figures, _peerClient, _network, Engine.Backups))
+                .AddSingleton(new ClusterStats(Engine.Store, Engine.Context, Engine.Leadership, Engine.Health, Engine.Quota, stats, _peerClient, _network, Engine.Backups))
                 .AddSingleton(new LeaderChange(Engine.Store, Engine.Leadership, Engine.Transfer, _peerClient))
                 .AddSingleton<KeyQueries>()
                 .AddSingleton<ConsoleHttp>();

@@ -36,12 +36,12 @@ internal static class PeerEndpoints
                 http => etcd.TryServe(http, request) ?? requests.ServeAsync(http, request));
         }
 
-        if (context.Figures is { } figures)
+        if (context.Stats is { } stats)
         {
-            Task<object?> Read(object query) => Task.FromResult<object?>(figures(((FiguresQuery)query).Since));
+            Task<object?> Read(object query) => Task.FromResult<object?>(stats(((StatsQuery)query).Since));
             routes.Add(
-                HttpMethod.Get, FiguresQuery.Request.Path,
-                http => requests.ServeAsync(http, FiguresQuery.Request, Read));
+                HttpMethod.Get, StatsQuery.Request.Path,
+                http => requests.ServeAsync(http, StatsQuery.Request, Read));
         }
 
         routes.Add(HttpMethod.Get, PeerPaths.Members, info.MembersAsync);

@@ -34,7 +34,7 @@ internal sealed record PeerServerContext
     public required Func<CancellationToken, ValueTask<StoreState>> ReadState { get; init; }
 
     /// <summary>Returns the data that the web console shows for this member; null if it has no console.</summary>
-    public Func<long, MemberFigures>? Figures { get; init; }
+    public Func<long, MemberStats>? Stats { get; init; }
 
     /// <summary>Called with the peer's URLs when it opens a stream (<see cref="PeerTransport.PeerSeen"/>).</summary>
     public required Action<ulong, IReadOnlyList<Uri>> PeerSeen { get; init; }

@@ -28,7 +28,7 @@ public sealed class FaultBarrierTests
     {
         await using var node = await RunningNode.StartAsync();
 
-        await using var figures = new NodeFigures(
+        await using var stats = new NodeStats(
             node.Engine.Context, store: null!, node.Engine.Raft, node.Engine.Leadership, node.Engine.Health, TimeProvider.System);
 
         await Eventually.Holds(() => Failures(node, "console") >= 2, "the timer runs again");

@@ -2,8 +2,8 @@ using Kv.Node.Peers;
 
 namespace Kv.Node.Console;
 
-/// <summary>The last 15 minutes of a member's statistics, with one row per second (<see cref="MemberFigures.Rows"/>).</summary>
-internal sealed class FigureRows
+/// <summary>The last 15 minutes of a member's statistics, with one row per second (<see cref="MemberStats.Rows"/>).</summary>
+internal sealed class StatsRows
 {
     private const int Seconds = 15 * 60;
 

@@ -11,7 +11,7 @@ namespace Kv.Node.Console;
 
 /// <summary>The statistics of this node, for its own console and those of other members. Reads the metrics once a second, and
 /// keeps one row per second for 15 minutes.</summary>
-internal sealed class NodeFigures : IAsyncDisposable
+internal sealed class NodeStats : IAsyncDisposable
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
@@ -22,14 +22,14 @@ internal sealed class NodeFigures : IAsyncDisposable
     private readonly HealthMonitor _health;
     private readonly NodeMetrics _metrics;
     private readonly TimeProvider _clock;
-    private readonly FigureRows _rows = new();
+    private readonly StatsRows _rows = new();
     private readonly ITimer _timer;
     private long[] _writes;
     private long[] _reads;
     private long _syncs;
     private ProcessUse _use = new(-1, 0, 0, 0);
 
-    public NodeFigures(NodeContext node, ReplicatedStore store, RaftLoop loop, Leadership leadership, HealthMonitor health, TimeProvider clock)
+    public NodeStats(NodeContext node, ReplicatedStore store, RaftLoop loop, Leadership leadership, HealthMonitor health, TimeProvider clock)
     {
         _health = health;
         (_node, _store, _loop, _leadership, _metrics, _clock) = (node, store, loop, leadership, node.Metrics, clock);
@@ -39,11 +39,11 @@ internal sealed class NodeFigures : IAsyncDisposable
     }
 
     /// <summary>Returns the current statistics, with the rows after a second.</summary>
-    public MemberFigures Read(long since)
+    public MemberStats Read(long since)
     {
         var raft = _loop.State.Status;
         var use = ReadUse();
-        return new MemberFigures
+        return new MemberStats
         {
             Version = ProductVersion.Product,
             Role = _leadership.IsLearner ? "learner" : raft.Role switch

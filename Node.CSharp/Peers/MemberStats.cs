@@ -6,7 +6,7 @@ using Kv.Node.Engine.Requests;
 namespace Kv.Node.Peers;
 
 /// <summary>The data that the web console shows for a member. It can be requested from another member.</summary>
-internal sealed record MemberFigures : IPeerDocument
+internal sealed record MemberStats : IPeerDocument
 {
     /// <summary>Number of columns in <see cref="Rows"/>.</summary>
     public const int Columns = 8;
@@ -56,17 +56,17 @@ internal sealed record MemberFigures : IPeerDocument
 
 /// <summary>A request for a member's data.</summary>
 /// <param name="Since">Only return rows after this second.</param>
-internal sealed record FiguresQuery(long Since)
+internal sealed record StatsQuery(long Since)
 {
     /// <summary>The console serves this request, so it is not in the engine's catalog.</summary>
-    public static readonly PeerRequest<FiguresQuery, MemberFigures> Request =
-        new(HttpMethod.Get, "/members/figures", handle: null) { Json = FiguresJson.Default };
+    public static readonly PeerRequest<StatsQuery, MemberStats> Request =
+        new(HttpMethod.Get, "/members/figures", handle: null) { Json = StatsJson.Default };
 }
 
 [JsonSourceGenerationOptions(
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
     RespectNullableAnnotations = true,
     RespectRequiredConstructorParameters = true)]
-[JsonSerializable(typeof(FiguresQuery))]
-[JsonSerializable(typeof(MemberFigures))]
-internal sealed partial class FiguresJson : JsonSerializerContext;
+[JsonSerializable(typeof(StatsQuery))]
+[JsonSerializable(typeof(MemberStats))]
+internal sealed partial class StatsJson : JsonSerializerContext;

@@ -12,8 +12,8 @@ namespace Kv.Node.Console;
 
 /// <summary>The statistics of all members. While the console is open in any browser, this member polls each other member once a
 /// second, and caches its last response.</summary>
-internal sealed class ClusterFigures(
-    ReplicatedStore store, NodeContext node, Leadership leadership, HealthMonitor health, StoreQuota quota, NodeFigures own, PeerClient peers,
+internal sealed class ClusterStats(
+    ReplicatedStore store, NodeContext node, Leadership leadership, HealthMonitor health, StoreQuota quota, NodeStats own, PeerClient peers,
     IPeerNetwork network, BackupKeeper? backups)
 {
     private const int AskEvery = 1_000;
@@ -83,36 +83,36 @@ internal sealed class ClusterFigures(
             Figures: isSelf ? own.Read(since) : Ask(member, since));
     }
 
-    private MemberFigures? Ask(Member member, long since)
+    private MemberStats? Ask(Member member, long since)
     {
         var known = _others.GetOrAdd(member.Id, _ => new Known());
         var now = Environment.TickCount64;
         // Poll immediately after a leader change.
-        var isOutdated = known.Figures is { } last && last.Term < leadership.Term && IsConnected(member.Id);
+        var isOutdated = known.Stats is { } last && last.Term < leadership.Term && IsConnected(member.Id);
         if ((now - known.AskedAt >= AskEvery || isOutdated) && Interlocked.CompareExchange(ref known.IsAsking, 1, 0) == 0)
         {
             known.AskedAt = now;
             _ = AskAsync(member, known);
         }
 
-        return known.Figures is { } figures ? figures with { Rows = known.Rows.After(since) } : null;
+        return known.Stats is { } stats ? stats with { Rows = known.Rows.After(since) } : null;
     }
 
     private async Task AskAsync(Member member, Known known)
     {
         try
         {
-            if (await peers.AskAsync(PeerAddress.Of(member), FiguresQuery.Request, new(known.Rows.Last), CancellationToken.None) is { Value: { } figures })
+            if (await peers.AskAsync(PeerAddress.Of(member), StatsQuery.Request, new(known.Rows.Last), CancellationToken.None) is { Value: { } stats })
             {
-                known.Rows.Add(figures.Rows);
-                known.Figures = figures;
+                known.Rows.Add(stats.Rows);
+                known.Stats = stats;
                 known.AnsweredAt = Environment.TickCount64;
             }
             else if (IsConnected(member.Id))
             {
                 // The member is connected but no longer has a console. For a disconnected member, the last statistics remain
                 // useful.
-                known.Figures = null;
+                known.Stats = null;
             }
         }
         catch (Exception fault)
@@ -134,8 +134,8 @@ internal sealed class ClusterFigures(
 
         public long AnsweredAt { get; set; } = -CurrentFor;
 
-        public FigureRows Rows { get; } = new();
+        public StatsRows Rows { get; } = new();
 
-        public volatile MemberFigures? Figures;
+        public volatile MemberStats? Stats;
     }
 }
