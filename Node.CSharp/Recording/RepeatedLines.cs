@@ -14,7 +14,7 @@ internal sealed class RepeatedLines
     private readonly List<Sum> _sums = [];
 
     /// <summary>Adds a number of identical events.</summary>
-    public void Add(StoryLine line, int count)
+    public void Add(ReplayLine line, int count)
     {
         var sum = _sums.Find(sum => sum.First.Kind == line.Kind && sum.First.Text == line.Text);
         if (sum is null)
@@ -27,7 +27,7 @@ internal sealed class RepeatedLines
     }
 
     /// <summary>Adds an advance of the commit index.</summary>
-    public void Commit(StoryLine line, ulong from, ulong to)
+    public void Commit(ReplayLine line, ulong from, ulong to)
     {
         var sum = _sums.Find(sum => sum.IsCommit);
         if (sum is null)
@@ -39,7 +39,7 @@ internal sealed class RepeatedLines
     }
 
     /// <summary>Removes and returns the summaries that are due at the given time, or all of them.</summary>
-    public IEnumerable<StoryLine> Take(DateTimeOffset? now)
+    public IEnumerable<ReplayLine> Take(DateTimeOffset? now)
     {
         for (var i = 0; i < _sums.Count;)
         {
@@ -55,9 +55,9 @@ internal sealed class RepeatedLines
         }
     }
 
-    private sealed class Sum(StoryLine first)
+    private sealed class Sum(ReplayLine first)
     {
-        public StoryLine First { get; } = first;
+        public ReplayLine First { get; } = first;
 
         public DateTimeOffset Last { get; set; } = first.Time;
 
@@ -73,6 +73,6 @@ internal sealed class RepeatedLines
             ? string.Create(CultureInfo.InvariantCulture, $"commits {From} → {To}{Within}")
             : Count == 1 ? First.Text : string.Create(CultureInfo.InvariantCulture, $"{First.Text} ({Count} times{Within})");
 
-        private string Within => Last == First.Time ? "" : $" in {StoryTeller.Show(Last - First.Time)}";
+        private string Within => Last == First.Time ? "" : $" in {ReplayDescriber.Show(Last - First.Time)}";
     }
 }

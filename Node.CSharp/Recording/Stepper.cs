@@ -7,7 +7,7 @@ namespace Kv.Node.Recording;
 /// <param name="writer">Writes the descriptions between the inputs.</param>
 /// <param name="output">Receives the inputs.</param>
 /// <param name="input">If not null, the stepper also shows states, and reads a command after each input.</param>
-internal sealed class Stepper(MemberStory member, StoryFilter filter, StoryWriter writer, TextWriter output, TextReader? input)
+internal sealed class Stepper(MemberReplay member, ReplayFilter filter, ReplayWriter writer, TextWriter output, TextReader? input)
 {
     /// <summary>The exit code if the replay differs from the recording.</summary>
     public const int Diverged = 2;
@@ -17,7 +17,7 @@ internal sealed class Stepper(MemberStory member, StoryFilter filter, StoryWrite
     private enum Pace
     {
         Input,
-        Story,
+        NextEvent,
         End,
     }
 
@@ -30,27 +30,27 @@ internal sealed class Stepper(MemberStory member, StoryFilter filter, StoryWrite
     {
         foreach (var item in member.Replay())
         {
-            var story = member.Teller.LinesOf(item);
-            if (item is ReplayedStep step && filter.Takes(step.Time, step.After.Status.Term) && !Show(step, story))
+            var replayed = member.Describer.LinesOf(item);
+            if (item is ReplayedStep step && filter.Takes(step.Time, step.After.Status.Term) && !Show(step, replayed))
             {
                 return 0;
             }
 
-            Write(story);
+            Write(replayed);
             if (item is ReplayedDivergence)
             {
                 return Diverged;
             }
         }
 
-        Write(member.Teller.LastLines());
+        Write(member.Describer.LastLines());
         writer.End((long)member.Steps, _isDamaged);
         return _isDamaged ? 1 : 0;
     }
 
-    private void Write(IReadOnlyList<StoryLine> story)
+    private void Write(IReadOnlyList<ReplayLine> replayed)
     {
-        foreach (var line in story)
+        foreach (var line in replayed)
         {
             _isDamaged |= line.Kind == "damage";
             if (line.Kind == "divergence" || filter.Takes(line))
@@ -61,9 +61,9 @@ internal sealed class Stepper(MemberStory member, StoryFilter filter, StoryWrite
     }
 
     /// <summary>Shows a step. Returns false if the user quits.</summary>
-    private bool Show(ReplayedStep step, IReadOnlyList<StoryLine> story)
+    private bool Show(ReplayedStep step, IReadOnlyList<ReplayLine> replayed)
     {
-        if (_pace == Pace.Story && story.Count > 0)
+        if (_pace == Pace.NextEvent && replayed.Count > 0)
         {
             _pace = Pace.Input;
         }
@@ -75,7 +75,7 @@ internal sealed class Stepper(MemberStory member, StoryFilter filter, StoryWrite
 
         output.WriteLine(string.Create(
             CultureInfo.InvariantCulture,
-            $"{StoryWriter.Show(step.Time)} step {step.Number} ({step.Place}): {member.Teller.Rename(Describe.Input(step.Input))}"));
+            $"{ReplayWriter.Show(step.Time)} step {step.Number} ({step.Place}): {member.Describer.Rename(Describe.Input(step.Input))}"));
         if (input is not null)
         {
             Indent("before", Describe.Brief(step.Before).Split('\n'));
@@ -95,7 +95,7 @@ internal sealed class Stepper(MemberStory member, StoryFilter filter, StoryWrite
             case "q":
                 return false;
             case "s":
-                _pace = Pace.Story;
+                _pace = Pace.NextEvent;
                 return true;
             case "e" or null:
                 _pace = Pace.End;
@@ -109,7 +109,7 @@ internal sealed class Stepper(MemberStory member, StoryFilter filter, StoryWrite
     {
         foreach (var line in lines)
         {
-            output.WriteLine($"    {word,-6} {member.Teller.Rename(line)}");
+            output.WriteLine($"    {word,-6} {member.Describer.Rename(line)}");
         }
     }
 }

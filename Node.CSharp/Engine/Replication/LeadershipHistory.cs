@@ -23,7 +23,7 @@ internal sealed class LeadershipHistory(Func<ulong, string> nameOf, TimeProvider
         _output.Clear();
         var after = RaftMachine.Step(before, input, _output);
         var time = clock.GetUtcNow().ToUnixTimeMilliseconds();
-        var events = from fact in Story.Read(before, input, after, _output)
+        var events = from fact in StepExplainer.Read(before, input, after, _output)
                      let line = _words.Describe(fact)
                      where line.Kind is "leader" or "election"
                      select new LeadershipEvent(time, after.Status.Term, line.Text, CauseOf(fact));
@@ -31,14 +31,14 @@ internal sealed class LeadershipHistory(Func<ulong, string> nameOf, TimeProvider
         _output.Clear();
     }
 
-    private static string? CauseOf(StoryFact fact) => fact switch
+    private static string? CauseOf(StepFact fact) => fact switch
     {
-        StoryFact.WonElection => "elected",
-        StoryFact.LostConnectionToLeader => "connection-lost",
-        StoryFact.AskedForPreVotes { Cause: Cause.LeaderSilent } or StoryFact.AskedForVotes { Cause: Cause.LeaderSilent } => "leader-silent",
-        StoryFact.AskedForVotesAtOnce => "transferred",
-        StoryFact.SteppedDownUnheard or StoryFact.SteppedDownBlocked or StoryFact.SteppedDownForTerm
-            or StoryFact.SteppedDownAsNoVoter or StoryFact.SteppedDown => "stepped-down",
+        StepFact.WonElection => "elected",
+        StepFact.LostConnectionToLeader => "connection-lost",
+        StepFact.AskedForPreVotes { Cause: Cause.LeaderSilent } or StepFact.AskedForVotes { Cause: Cause.LeaderSilent } => "leader-silent",
+        StepFact.AskedForVotesAtOnce => "transferred",
+        StepFact.SteppedDownUnheard or StepFact.SteppedDownBlocked or StepFact.SteppedDownForTerm
+            or StepFact.SteppedDownAsNoVoter or StepFact.SteppedDown => "stepped-down",
         _ => null,
     };
 }

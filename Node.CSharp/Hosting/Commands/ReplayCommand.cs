@@ -28,7 +28,7 @@ internal static class ReplayCommand
 
     public static int Run(IReadOnlyList<string> arguments, TextReader input, TextWriter output)
     {
-        var filter = new StoryFilter();
+        var filter = new ReplayFilter();
         var (steps, isVerbose, isJson) = (false, false, false);
         var syntax = new CommandSyntax(Name, Summary,
         [
@@ -65,17 +65,17 @@ internal static class ReplayCommand
             throw new OptionsException("--step and --verbose require the recording of a single member, and cannot be used with --json");
         }
 
-        StoryWriter writer = isJson ? new JsonStoryWriter(output) : new TextStoryWriter(output, directories.Count > 1);
-        var members = directories.Select(path => new MemberStory(new RecordingReader(new PhysicalDisk(), path))).ToList();
+        ReplayWriter writer = isJson ? new JsonReplayWriter(output) : new TextReplayWriter(output, directories.Count > 1);
+        var members = directories.Select(path => new MemberReplay(new RecordingReader(new PhysicalDisk(), path))).ToList();
         return steps || isVerbose
             ? new Stepper(members[0], filter, writer, output, steps ? input : null).Run()
             : Print(members, filter, writer);
     }
 
-    private static int Print(List<MemberStory> members, StoryFilter filter, StoryWriter writer)
+    private static int Print(List<MemberReplay> members, ReplayFilter filter, ReplayWriter writer)
     {
         var isDamaged = false;
-        foreach (var (member, line) in MemberStory.Together(members))
+        foreach (var (member, line) in MemberReplay.Together(members))
         {
             var isDivergence = line.Kind == "divergence";
             isDamaged |= line.Kind == "damage";

@@ -172,11 +172,11 @@ public sealed class SimulationTests(ITestOutputHelper output)
         {
             Assert.Equal(Simulator.Run(seed).Hash, Simulator.Run(seed, recording: directory).Hash);
             var members = RecordingDirectories.Find(directory)
-                .Select(path => new MemberStory(new RecordingReader(new PhysicalDisk(), path))).ToArray();
+                .Select(path => new MemberReplay(new RecordingReader(new PhysicalDisk(), path))).ToArray();
             Assert.NotEmpty(members);
-            var story = MemberStory.Together(members).Select(told => told.Line).ToArray();
-            Assert.DoesNotContain(story, line => line.Kind is "divergence" or "damage");
-            Assert.Contains(story, line => line.Text.StartsWith("leads term ", StringComparison.Ordinal));
+            var lines = MemberReplay.Together(members).Select(told => told.Line).ToArray();
+            Assert.DoesNotContain(lines, line => line.Kind is "divergence" or "damage");
+            Assert.Contains(lines, line => line.Text.StartsWith("leads term ", StringComparison.Ordinal));
             Assert.All(members, member => Assert.InRange(member.Steps, 100UL, ulong.MaxValue));
         }
         finally

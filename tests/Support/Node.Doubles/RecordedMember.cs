@@ -77,7 +77,7 @@ internal sealed class RecordedMember : IDisposable
     /// <summary>Replays the recording.</summary>
     public List<Replayed> Replay() => [.. new Replayer().Run(new RecordingReader(Disk, Directory).Read())];
 
-    public List<StoryLine> Story() => [.. new StoryTeller().Lines(new Replayer().Run(new RecordingReader(Disk, Directory).Read()))];
+    public List<ReplayLine> ReplayLines() => [.. new ReplayDescriber().Lines(new Replayer().Run(new RecordingReader(Disk, Directory).Read()))];
 
     public void Dispose()
     {

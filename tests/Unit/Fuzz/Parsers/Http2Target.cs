@@ -63,7 +63,7 @@ internal sealed class Http2Target() : Target("http2")
         var stream = input.AsMemory(Math.Min(1, input.Length));
         var seed = input.Length == 0 ? (byte)0 : input[0];
         var client = Serve([stream]);
-        var (whole, cut) = (Story(client), Story(Serve(Pieces.Cut(stream, seed))));
+        var (whole, cut) = (Transcript(client), Transcript(Serve(Pieces.Cut(stream, seed))));
         OracleException.Require(whole == cut, $"the response depends on how the input is split: {whole}\n{cut}");
 
         var decision = ProtocolDetector.Detect(new ReadOnlySequence<byte>(stream));
@@ -120,9 +120,9 @@ internal sealed class Http2Target() : Target("http2")
     /// <summary>Describes the response without its timing-dependent parts. The number of frames of a body depends on when its
     /// window opens. If the connection ends, a race decides whether the end of the body is sent before: as a flag, or as a reset
     /// without an error if the request had not ended.</summary>
-    private static string Story(ReadOnlySpan<byte> bytes)
+    private static string Transcript(ReadOnlySpan<byte> bytes)
     {
-        var story = new StringBuilder();
+        var lines = new StringBuilder();
         var last = default(Frame);
         foreach (var frame in Frames(bytes))
         {
@@ -134,13 +134,13 @@ internal sealed class Http2Target() : Target("http2")
             }
 
             var isMore = frame.Type == FrameType.Data && last.Type == FrameType.Data && frame.Stream == last.Stream;
-            story.Append(isMore ? "" : $"\n{frame.Type} {frame.Stream} ")
+            lines.Append(isMore ? "" : $"\n{frame.Type} {frame.Stream} ")
                 .Append(Convert.ToHexString(payload))
                 .Append(frame.Type == FrameType.Data ? "" : $" {frame.Flags}");
             last = frame;
         }
 
-        return story.ToString();
+        return lines.ToString();
     }
 
     private static string Kinds(IEnumerable<Frame> frames) =>

@@ -58,8 +58,8 @@ internal sealed class RecordingTarget() : Target("recording")
     {
         var disk = new MemoryDisk();
         disk.Put(Path, input);
-        var story = new MemberStory(new RecordingReader(disk, RecordedMember.Directory));
-        var lines = MemberStory.Together([story]).Select(told => told.Line).ToArray();
+        var story = new MemberReplay(new RecordingReader(disk, RecordedMember.Directory));
+        var lines = MemberReplay.Together([story]).Select(told => told.Line).ToArray();
         OracleException.Require(lines.All(line => line.Text.Length > 0), "a line is empty");
         return Array.Find(lines, line => line.Kind is "damage" or "divergence") is { } refusal
             ? Answer.Refused(refusal.Text)

@@ -152,7 +152,7 @@ public sealed class DamagedRecordingTests : IDisposable
                 file.Write(bytes, 0);
             }
 
-            _ = _member.Story().Sum(line => line.Text.Length);
+            _ = _member.ReplayLines().Sum(line => line.Text.Length);
         }
     }
 

@@ -88,7 +88,7 @@ public sealed class RecorderTests
         Assert.InRange(gap.Count, 100UL, (ulong)member.Steps);
         Assert.Equal((ulong)member.Steps, (ulong)replay.OfType<ReplayedStep>().Count() + gap.Count);
         Assert.Equal((ulong)member.Steps, Assert.IsType<ReplayedStep>(replay[^1]).Number);
-        Assert.Contains(member.Story(), line => line.Kind == "gap" && line.Text.StartsWith($"{gap.Count} steps were not recorded", StringComparison.Ordinal));
+        Assert.Contains(member.ReplayLines(), line => line.Kind == "gap" && line.Text.StartsWith($"{gap.Count} steps were not recorded", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -174,7 +174,7 @@ public sealed class RecorderTests
 
         Assert.Equal(-90, Assert.Single(replay.OfType<ReplayedClockSet>()).By.TotalSeconds, 0.5);
         Assert.Equal(member.Clock.GetUtcNow(), replay[^1].Time);
-        Assert.Contains(member.Story(), line => line.Text == "the wall clock was set 90.00 s back");
+        Assert.Contains(member.ReplayLines(), line => line.Text == "the wall clock was set 90.00 s back");
     }
 
     [Fact]
@@ -190,11 +190,11 @@ public sealed class RecorderTests
         member.Recorder.Finish();
         member.Write();
 
-        var story = member.Story();
+        var lines = member.ReplayLines();
 
-        Assert.StartsWith("member 1 (one) of cluster 4d starts with kvnode ", story[0].Text, StringComparison.Ordinal);
-        Assert.Equal(["wrote a snapshot at 7, 1000 bytes", "fatal error: no more"], story.Where(line => line.Kind == "host").Select(line => line.Text));
-        Assert.Equal((ulong)member.Steps, story[^1].Step);
+        Assert.StartsWith("member 1 (one) of cluster 4d starts with kvnode ", lines[0].Text, StringComparison.Ordinal);
+        Assert.Equal(["wrote a snapshot at 7, 1000 bytes", "fatal error: no more"], lines.Where(line => line.Kind == "host").Select(line => line.Text));
+        Assert.Equal((ulong)member.Steps, lines[^1].Step);
     }
 
     [Fact]

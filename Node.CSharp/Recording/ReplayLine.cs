@@ -6,10 +6,10 @@ namespace Kv.Node.Recording;
 /// <param name="Term">The term; 0 if unknown.</param>
 /// <param name="Kind">The subject in one word.</param>
 /// <param name="Text">What happened, and why.</param>
-internal sealed record StoryLine(DateTimeOffset Time, RecordPlace Place, ulong Step, ulong Term, string Kind, string Text);
+internal sealed record ReplayLine(DateTimeOffset Time, RecordPlace Place, ulong Step, ulong Term, string Kind, string Text);
 
 /// <summary>Selects lines by time and term.</summary>
-internal sealed class StoryFilter
+internal sealed class ReplayFilter
 {
     public DateTimeOffset? From { get; set; }
 
@@ -17,7 +17,7 @@ internal sealed class StoryFilter
 
     public ulong? Term { get; set; }
 
-    public bool Takes(StoryLine line) => Takes(line.Time, line.Term);
+    public bool Takes(ReplayLine line) => Takes(line.Time, line.Term);
 
     public bool Takes(DateTimeOffset time, ulong term) =>
         !(time < From) && !(time > To) && (Term is null || Term == term);

@@ -6,13 +6,13 @@ using System.Text.Json.Nodes;
 namespace Kv.Node.Recording;
 
 /// <summary>Writes lines as text or JSON.</summary>
-internal abstract class StoryWriter
+internal abstract class ReplayWriter
 {
     /// <summary>Formats a time like the log.</summary>
     public static string Show(DateTimeOffset time) =>
         time.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture);
 
-    public abstract void Write(string member, StoryLine line);
+    public abstract void Write(string member, ReplayLine line);
 
     /// <summary>Reports the end of the replay.</summary>
     public abstract void End(long steps, bool isDamaged);
@@ -20,9 +20,9 @@ internal abstract class StoryWriter
 
 /// <summary>Human-readable text, with times as in the log.</summary>
 /// <param name="isOfSeveral">True to start each line with the member's name.</param>
-internal sealed class TextStoryWriter(TextWriter output, bool isOfSeveral) : StoryWriter
+internal sealed class TextReplayWriter(TextWriter output, bool isOfSeveral) : ReplayWriter
 {
-    public override void Write(string member, StoryLine line) => output.WriteLine(string.Create(
+    public override void Write(string member, ReplayLine line) => output.WriteLine(string.Create(
         CultureInfo.InvariantCulture,
         $"{Show(line.Time)} {(isOfSeveral ? member + " " : "")}term {line.Term} {line.Kind + ":",-11} {line.Text.ReplaceLineEndings("\n    ")}"));
 
@@ -32,11 +32,11 @@ internal sealed class TextStoryWriter(TextWriter output, bool isOfSeveral) : Sto
 }
 
 /// <summary>JSON for other programs.</summary>
-internal sealed class JsonStoryWriter(TextWriter output) : StoryWriter
+internal sealed class JsonReplayWriter(TextWriter output) : ReplayWriter
 {
     private static readonly JsonSerializerOptions Options = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
-    public override void Write(string member, StoryLine line) => WriteLine(new()
+    public override void Write(string member, ReplayLine line) => WriteLine(new()
     {
         ["time"] = Show(line.Time),
         ["member"] = member,

@@ -5,7 +5,7 @@ namespace Kv.Node.Recording;
 
 /// <summary>Describes the replay of one member: the facts that the core reports for each step, events of the host, and problems
 /// that only show in the times, such as a suspended process or a slow sync.</summary>
-internal sealed class StoryTeller
+internal sealed class ReplayDescriber
 {
     /// <summary>Number of heartbeat intervals without an input after which the process must have been suspended.</summary>
     private const int StandstillTicks = 5;
@@ -17,7 +17,7 @@ internal sealed class StoryTeller
     private readonly Queue<(ulong Sequence, DateTimeOffset Issued)> _writes = new();
     private readonly RepeatedLines _repeated = new();
     private readonly StepWords _words;
-    private readonly List<StoryLine> _lines = [];
+    private readonly List<ReplayLine> _lines = [];
     private TimeSpan _tick = TimeSpan.FromMilliseconds(100);
     private DateTimeOffset? _lastInput;
     private DateTimeOffset? _leaderHeard;
@@ -30,13 +30,13 @@ internal sealed class StoryTeller
     private ulong _term;
     private ulong _step;
 
-    public StoryTeller() => _words = new StepWords(NameOf);
+    public ReplayDescriber() => _words = new StepWords(NameOf);
 
     /// <summary>The member's own name, or its ID if the name is unknown.</summary>
     public string Self => _member == 0 ? "?" : NameOf(_member);
 
     /// <summary>Describes a replay line by line.</summary>
-    public IEnumerable<StoryLine> Lines(IEnumerable<Replayed> replay)
+    public IEnumerable<ReplayLine> Lines(IEnumerable<Replayed> replay)
     {
         foreach (var item in replay)
         {
@@ -53,7 +53,7 @@ internal sealed class StoryTeller
     }
 
     /// <summary>Returns the remaining lines at the end.</summary>
-    public IReadOnlyList<StoryLine> LastLines()
+    public IReadOnlyList<ReplayLine> LastLines()
     {
         _lines.Clear();
         AddStart();
@@ -64,7 +64,7 @@ internal sealed class StoryTeller
 
     /// <summary>Returns the lines that are due after an event. Summaries of earlier events precede the event's own
     /// lines.</summary>
-    public IReadOnlyList<StoryLine> LinesOf(Replayed item)
+    public IReadOnlyList<ReplayLine> LinesOf(Replayed item)
     {
         _lines.Clear();
         if (item is not ReplayedNote { Note.Kind: NoteKind.Members or NoteKind.Started })
@@ -202,7 +202,7 @@ internal sealed class StoryTeller
         (_step, _last) = (step.Number, step);
         var status = step.After.Status;
         _term = status.Term;
-        foreach (var fact in Story.Read(step.Before, step.Input, step.After, step.Output))
+        foreach (var fact in StepExplainer.Read(step.Before, step.Input, step.After, step.Output))
         {
             AddFact(step, fact);
         }
@@ -216,12 +216,12 @@ internal sealed class StoryTeller
         TrackEvents(step);
     }
 
-    private void AddFact(ReplayedStep step, StoryFact fact)
+    private void AddFact(ReplayedStep step, StepFact fact)
     {
         var (kind, text) = _words.Describe(fact);
         switch (fact)
         {
-            case StoryFact.QuorumChecked { Silent: var silent }:
+            case StepFact.QuorumChecked { Silent: var silent }:
                 // Reported only when it changes; initially no member is silent.
                 if (!silent.AsSpan().SequenceEqual(_silent))
                 {
@@ -230,10 +230,10 @@ internal sealed class StoryTeller
 
                 _silent = silent;
                 break;
-            case StoryFact.ProposalsRefused refused:
+            case StepFact.ProposalsRefused refused:
                 _repeated.Add(Line(step, kind, text), refused.Count);
                 break;
-            case StoryFact.ReadRefused or StoryFact.MessageDropped:
+            case StepFact.ReadRefused or StepFact.MessageDropped:
                 _repeated.Add(Line(step, kind, text), 1);
                 break;
             case var _ when kind == "election" && step.Input.IsTick && _leaderHeard is { } heard:
@@ -340,7 +340,7 @@ internal sealed class StoryTeller
         (_lastInput, _leaderHeard, _silent) = (null, null, []);
     }
 
-    private StoryLine Line(Replayed item, string kind, string text) => new(item.Time, item.Place, _step, _term, kind, text);
+    private ReplayLine Line(Replayed item, string kind, string text) => new(item.Time, item.Place, _step, _term, kind, text);
 
     private void AddLine(Replayed item, string kind, string text) => _lines.Add(Line(item, kind, text));
 }

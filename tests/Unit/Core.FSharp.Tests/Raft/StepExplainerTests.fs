@@ -1,5 +1,5 @@
 // Tests the facts and descriptions from which `kvnode replay` explains a step.
-module Kv.Core.Tests.Raft.StoryTests
+module Kv.Core.Tests.Raft.StepExplainerTests
 
 open System
 open Kv.Core
@@ -12,7 +12,7 @@ let rec private words (value: obj) : string list =
     match value with
     | :? bool as flag -> [ string flag ]
     | :? (uint64[]) as ids -> [ "(" + String.Join(" ", ids) + ")" ]
-    | :? StoryFact
+    | :? StepFact
     | :? Cause
     | :? VoteRefusal ->
         let case, fields = Reflection.FSharpValue.GetUnionFields(value, value.GetType())
@@ -22,7 +22,7 @@ let rec private words (value: obj) : string list =
 let private factsOf (input: Input) (node: Alone) =
     let before, output = node.State, StepOutput(RecordsEvents = true)
     node.State <- RaftMachine.Step(before, input, output)
-    Story.Read(before, input, node.State, output)
+    StepExplainer.Read(before, input, node.State, output)
 
 let private story input node =
     factsOf input node
@@ -84,7 +84,7 @@ let ``Each step has its facts`` () =
         Assert.Equal(expected, story input node)
 
     match candidate () |> hear 2 2 refusal |> factsOf (received 3 2 refusal) |> Array.last with
-    | StoryFact.LostElection(term, _, isPreVote) -> Assert.Equal((2, false), (int term, isPreVote))
+    | StepFact.LostElection(term, _, isPreVote) -> Assert.Equal((2, false), (int term, isPreVote))
     | _ -> Assert.Fail "the election was not lost"
 
 [<Fact>]

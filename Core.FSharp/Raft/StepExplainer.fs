@@ -38,7 +38,7 @@ type VoteRefusal =
 /// A fact about a step. `Log` is the end of this member's own log; a `Message` comes from the member that the
 /// fact is about.
 [<RequireQualifiedAccess; NoComparison; ReferenceEquality>]
-type StoryFact =
+type StepFact =
     // Elections, as a candidate.
     | AskedForPreVotes of Term: Term * Cause: Cause * Log: LogPlace
     | WonPreVote of Term: Term * Granted: NodeId[]
@@ -98,10 +98,10 @@ type StoryFact =
 /// Collects the facts of one step.
 [<Sealed>]
 type private StepReader(self: NodeId, input: Input, output: StepOutput) =
-    let facts = ResizeArray<StoryFact>()
+    let facts = ResizeArray<StepFact>()
     let mutable hasResigned = false
 
-    let add (fact: StoryFact) = facts.Add fact
+    let add (fact: StepFact) = facts.Add fact
 
     let logEnd (state: NodeState) =
         LogPlace(state.Log.LastIndex, state.Log.LastTerm)
@@ -136,26 +136,26 @@ type private StepReader(self: NodeId, input: Input, output: StepOutput) =
 
     let campaigned (state: NodeState) =
         if state.Role = Role.PreCandidate then
-            add (StoryFact.WonPreVote(state.Term, (ballot state).Granted))
+            add (StepFact.WonPreVote(state.Term, (ballot state).Granted))
         else
             match input with
             | Input.Received message when message.Body.IsTimeoutNow ->
-                add (StoryFact.AskedForVotesAtOnce(state.Term, state.Leader, logEnd state))
-            | _ -> add (StoryFact.AskedForVotes(state.Term, cause state, logEnd state))
+                add (StepFact.AskedForVotesAtOnce(state.Term, state.Leader, logEnd state))
+            | _ -> add (StepFact.AskedForVotes(state.Term, cause state, logEnd state))
 
     let steppedDown (before: NodeState) (state: NodeState) =
         match input with
-        | Input.Tick when hasResigned -> StoryFact.SteppedDownBlocked before.Term
+        | Input.Tick when hasResigned -> StepFact.SteppedDownBlocked before.Term
         | Input.Tick ->
-            StoryFact.SteppedDownUnheard(
+            StepFact.SteppedDownUnheard(
                 before.Term,
                 peersWhere true before,
                 peersWhere false before
             )
         | Input.Received message when message.Term > before.Term ->
-            StoryFact.SteppedDownForTerm(before.Term, message)
-        | _ when not (NodeState.isPromotable state) -> StoryFact.SteppedDownAsNoVoter before.Term
-        | _ -> StoryFact.SteppedDown(before.Term, cause state)
+            StepFact.SteppedDownForTerm(before.Term, message)
+        | _ when not (NodeState.isPromotable state) -> StepFact.SteppedDownAsNoVoter before.Term
+        | _ -> StepFact.SteppedDown(before.Term, cause state)
 
     let gaveUp (before: NodeState) (state: NodeState) (leader: NodeId) =
         let isPreVote = before.Role = Role.PreCandidate
@@ -163,32 +163,32 @@ type private StepReader(self: NodeId, input: Input, output: StepOutput) =
 
         match input with
         | Input.Received message when message.Term > before.Term && leader = 0UL<node> ->
-            StoryFact.GaveUpForTerm(message, isPreVote)
-        | _ when leader <> 0UL<node> -> StoryFact.GaveUpForLeader(leader, state.Term, isPreVote)
+            StepFact.GaveUpForTerm(message, isPreVote)
+        | _ when leader <> 0UL<node> -> StepFact.GaveUpForLeader(leader, state.Term, isPreVote)
         | _ when rejected.Length > 0 ->
             let term = if isPreVote then state.Term + 1UL<term> else state.Term
-            StoryFact.LostElection(term, rejected, isPreVote)
-        | _ -> StoryFact.GaveUp isPreVote
+            StepFact.LostElection(term, rejected, isPreVote)
+        | _ -> StepFact.GaveUp isPreVote
 
     let followed (before: NodeState) (state: NodeState) (leader: NodeId) =
         match input with
-        | _ when leader <> 0UL<node> -> StoryFact.Followed(leader, state.Term)
+        | _ when leader <> 0UL<node> -> StepFact.Followed(leader, state.Term)
         | Input.Received message when message.Term > before.Term ->
-            StoryFact.EnteredTerm(state.Term, message)
-        | _ -> StoryFact.LostLeader(cause state)
+            StepFact.EnteredTerm(state.Term, message)
+        | _ -> StepFact.LostLeader(cause state)
 
     /// `before` is the state at the start of the step, `state` the one just before this event.
     let roleChanged (before: NodeState) (state: NodeState) (role: Role) (leader: NodeId) =
         match role with
         | Role.PreCandidate ->
-            add (StoryFact.AskedForPreVotes(state.Term + 1UL<term>, cause state, logEnd state))
+            add (StepFact.AskedForPreVotes(state.Term + 1UL<term>, cause state, logEnd state))
         | Role.Candidate ->
             // The state already has the next term and no leader, so use the leader from before the step.
             campaigned { state with Leader = before.Leader }
         | Role.Leader ->
             let ballot = ballot state
 
-            add (StoryFact.WonElection(state.Term, ballot.Granted, ballot.Rejected, logEnd state))
+            add (StepFact.WonElection(state.Term, ballot.Granted, ballot.Rejected, logEnd state))
         | _ ->
             match before.Role with
             | Role.Leader ->
@@ -203,7 +203,7 @@ type private StepReader(self: NodeId, input: Input, output: StepOutput) =
     let appended (state: NodeState) (first: Entry) =
         if first.Index <= state.Log.LastIndex then
             let replacement = LogPlace(first.Index, first.Term)
-            add (StoryFact.EntriesDropped(first.Index, logEnd state, replacement))
+            add (StepFact.EntriesDropped(first.Index, logEnd state, replacement))
 
     let voted (state: NodeState) =
         match input with
@@ -211,7 +211,7 @@ type private StepReader(self: NodeId, input: Input, output: StepOutput) =
             match message.Body with
             | MessageBody.VoteRequest(index, term, _) ->
                 let theirs = LogPlace(index, term)
-                add (StoryFact.VoteGranted(message.From, state.Term, theirs, logEnd state))
+                add (StepFact.VoteGranted(message.From, state.Term, theirs, logEnd state))
             | _ -> ()
         | _ -> ()
 
@@ -220,9 +220,9 @@ type private StepReader(self: NodeId, input: Input, output: StepOutput) =
         | Input.Received message ->
             match message.Body with
             | MessageBody.AppendRejected(rejected, _, _) ->
-                add (StoryFact.FollowerDiffers(node, rejected, next))
+                add (StepFact.FollowerDiffers(node, rejected, next))
             | _ -> ()
-        | Input.PeerUnreachable _ -> add (StoryFact.StreamingStopped(node, next))
+        | Input.PeerUnreachable _ -> add (StepFact.StreamingStopped(node, next))
         | _ -> ()
 
     /// Why a vote or a pre-vote was refused. `after` is the state after the step; its term is that of the
@@ -265,22 +265,22 @@ type private StepReader(self: NodeId, input: Input, output: StepOutput) =
 
         if message.Term > before.Term && not isTransfer && Election.isLeaseHeld before then
             let intervals = before.Timers.Election
-            add (StoryFact.VoteRequestIgnored(message, before.Leader, intervals, isPreVote))
+            add (StepFact.VoteRequestIgnored(message, before.Leader, intervals, isPreVote))
         elif not (isGranted candidate) then
             let reason = refusal before after message index term
-            add (StoryFact.VoteRefused(candidate, message.Term, reason, isPreVote))
+            add (StepFact.VoteRefused(candidate, message.Term, reason, isPreVote))
         elif isPreVote then
-            add (StoryFact.PreVoteGranted(candidate, message.Term))
+            add (StepFact.PreVoteGranted(candidate, message.Term))
 
     member _.Facts = facts.ToArray()
 
     member _.Input(before: NodeState) =
         match input with
         | Input.ConfigurationProposed change when NodeState.isLeader before ->
-            add (StoryFact.ChangeRequested change)
+            add (StepFact.ChangeRequested change)
         | Input.SnapshotSent(peer, index, succeeded) ->
-            add (StoryFact.SnapshotSent(peer, index, succeeded))
-        | Input.PeerUnreachable peer -> add (StoryFact.MessageDropped peer)
+            add (StepFact.SnapshotSent(peer, index, succeeded))
+        | Input.PeerUnreachable peer -> add (StepFact.MessageDropped peer)
         | Input.ConfigurationProposed _
         | Input.Tick
         | Input.Received _
@@ -297,19 +297,19 @@ type private StepReader(self: NodeId, input: Input, output: StepOutput) =
         | Event.LeaderHeard leader when leader <> state.Leader -> add (followed before state leader)
         | Event.VoteGranted candidate when candidate <> self -> voted state
         | Event.VoteCounted(voter, granted) when voter <> self ->
-            add (StoryFact.VoteCounted(voter, granted, (state.Role = Role.PreCandidate)))
-        | Event.LeaderLost -> add (StoryFact.LostConnectionToLeader state.Leader)
+            add (StepFact.VoteCounted(voter, granted, (state.Role = Role.PreCandidate)))
+        | Event.LeaderLost -> add (StepFact.LostConnectionToLeader state.Leader)
         | Event.EntriesAppended entries -> appended state entries[0]
         | Event.ConfigurationCommitted(index, configuration) ->
-            add (StoryFact.ConfigurationCommitted(index, configuration))
+            add (StepFact.ConfigurationCommitted(index, configuration))
         | Event.LogReset mark ->
-            add (StoryFact.SnapshotTaken(LogPlace(mark.Index, mark.Term), logEnd state))
-        | Event.SnapshotStarted node -> add (StoryFact.SnapshotStarted(node, state.Log.BaseIndex))
+            add (StepFact.SnapshotTaken(LogPlace(mark.Index, mark.Term), logEnd state))
+        | Event.SnapshotStarted node -> add (StepFact.SnapshotStarted(node, state.Log.BaseIndex))
         | Event.ProbeStarted(node, next, _) -> probed node next
-        | Event.QuorumChecked -> add (StoryFact.QuorumChecked(peersWhere false state))
+        | Event.QuorumChecked -> add (StepFact.QuorumChecked(peersWhere false state))
         | Event.TransferChanged target when input.IsTick && target <> 0UL<node> ->
-            add (StoryFact.HandedOverStalled(target, Stalls.current state))
-        | Event.TransferChanged target -> add (StoryFact.TransferChanged target)
+            add (StepFact.HandedOverStalled(target, Stalls.current state))
+        | Event.TransferChanged target -> add (StepFact.TransferChanged target)
         | Event.Resigned -> hasResigned <- true
         | Event.ProgressReported _
         | Event.LeaderHeard _
@@ -349,11 +349,11 @@ type private StepReader(self: NodeId, input: Input, output: StepOutput) =
     member _.Effect(effect: Effect) =
         match effect with
         | Effect.Send message when message.Body.IsTimeoutNow ->
-            add (StoryFact.ToldToCampaign message.To)
+            add (StepFact.ToldToCampaign message.To)
         | Effect.RefuseProposals(payloads, reason) ->
-            add (StoryFact.ProposalsRefused(payloads.Length, reason))
-        | Effect.RefuseRead(_, reason) -> add (StoryFact.ReadRefused reason)
-        | Effect.RefuseConfiguration(_, reason) -> add (StoryFact.ChangeRefused reason)
+            add (StepFact.ProposalsRefused(payloads.Length, reason))
+        | Effect.RefuseRead(_, reason) -> add (StepFact.ReadRefused reason)
+        | Effect.RefuseConfiguration(_, reason) -> add (StepFact.ChangeRefused reason)
         | Effect.Send _
         | Effect.Persist _
         | Effect.Apply _
@@ -364,11 +364,11 @@ type private StepReader(self: NodeId, input: Input, output: StepOutput) =
         | Effect.ConfigurationChanged _ -> ()
 
 [<AbstractClass; Sealed>]
-type Story private () =
+type StepExplainer private () =
     /// Returns the relevant facts of a step. `output` must contain its events.
     static member Read
         (before: RaftState, input: Input, after: RaftState, output: StepOutput)
-        : StoryFact[] =
+        : StepFact[] =
         ArgumentNullException.ThrowIfNull before
         ArgumentNullException.ThrowIfNull after
         ArgumentNullException.ThrowIfNull output

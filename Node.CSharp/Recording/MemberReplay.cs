@@ -1,12 +1,12 @@
 namespace Kv.Node.Recording;
 
 /// <summary>Replays the recording of one member, and describes it line by line.</summary>
-internal sealed class MemberStory(RecordingReader reader)
+internal sealed class MemberReplay(RecordingReader reader)
 {
-    public StoryTeller Teller { get; } = new();
+    public ReplayDescriber Describer { get; } = new();
 
     /// <summary>The member's name, or its ID if the name is unknown.</summary>
-    public string Name => Teller.Self;
+    public string Name => Describer.Self;
 
     /// <summary>Number of replayed steps.</summary>
     public ulong Steps { get; private set; }
@@ -21,15 +21,15 @@ internal sealed class MemberStory(RecordingReader reader)
     }
 
     /// <summary>Merges the lines of several members by time. The lines of each member keep their order.</summary>
-    public static IEnumerable<(MemberStory Member, StoryLine Line)> Together(IReadOnlyList<MemberStory> members)
+    public static IEnumerable<(MemberReplay Member, ReplayLine Line)> Together(IReadOnlyList<MemberReplay> members)
     {
-        var open = members.Select(member => (Member: member, Lines: member.Teller.Lines(member.Replay()).GetEnumerator())).ToList();
+        var open = members.Select(member => (Member: member, Lines: member.Describer.Lines(member.Replay()).GetEnumerator())).ToList();
         try
         {
-            open.RemoveAll(story => !story.Lines.MoveNext());
+            open.RemoveAll(lines => !lines.Lines.MoveNext());
             while (open.Count > 0)
             {
-                var next = open.MinBy(story => story.Lines.Current.Time);
+                var next = open.MinBy(lines => lines.Lines.Current.Time);
                 yield return (next.Member, next.Lines.Current);
                 if (!next.Lines.MoveNext())
                 {
@@ -39,7 +39,7 @@ internal sealed class MemberStory(RecordingReader reader)
         }
         finally
         {
-            open.ForEach(story => story.Lines.Dispose());
+            open.ForEach(lines => lines.Lines.Dispose());
         }
     }
 }
