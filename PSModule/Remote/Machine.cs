@@ -120,10 +120,10 @@ internal sealed partial class Machine(IMachineSession session, MachineFacts fact
 
     /// <summary>Returns all files and folders with data, settings or keys, and the default audit
     /// logs.</summary>
-    public async Task<(string[] Paths, string[] BackupKeys, string[] AuditLogs)> ListRemainsAsync()
+    public async Task<(string[] Paths, string[] BackupKeys, string[] AuditLogs)> ListLeftoversAsync()
     {
         var with = new { Facts.DataDirectory, Facts.LogDirectory, Facts.BackupKeyFile };
-        var found = await session.RunAsync("ListRemains", with).ConfigureAwait(false);
+        var found = await session.RunAsync("ListLeftovers", with).ConfigureAwait(false);
         return (Paths("Paths"), Paths("BackupKeys"), Paths("AuditLogs"));
 
         string[] Paths(string name) => found.Get<string[]?>(name) ?? [];

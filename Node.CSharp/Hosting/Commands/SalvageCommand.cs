@@ -76,41 +76,41 @@ internal sealed class SalvageCommand
             return;
         }
 
-        var remains = MemberRemains.Read(_disk, _options)
+        var salvaged = SalvagedMember.Read(_disk, _options)
             ?? throw new DataDirectoryException(
                 $"nothing can be recovered: {_options.DataDir} has no readable snapshot; restore a backup with \"kvnode snapshot restore\"");
-        if (remains.CanStart && _bump is null && HasDataKeys(remains.State))
+        if (salvaged.CanStart && _bump is null && HasDataKeys(salvaged.State))
         {
             throw new DataDirectoryException($"{_options.DataDir} is not damaged: start the node");
         }
 
-        foreach (var damage in remains.Damage)
+        foreach (var damage in salvaged.Damage)
         {
             System.Console.Out.WriteLine($"Damaged: {damage}");
         }
 
-        var own = FindOwn(remains);
+        var own = FindOwn(salvaged);
         // Clients may have seen the revisions of lost writes.
-        var isComplete = remains.IsWhole && !MembershipRules.MayLackWrites(remains.State.Members, own.Id);
-        var bump = RevisionBump.Of(remains.State.Revision, DateTimeOffset.UtcNow);
+        var isComplete = salvaged.IsWhole && !MembershipRules.MayLackWrites(salvaged.State.Members, own.Id);
+        var bump = RevisionBump.Of(salvaged.State.Revision, DateTimeOffset.UtcNow);
         var skipped = _bump ?? (isComplete ? 0 : bump);
-        if (skipped > StateImport.RevisionMax - remains.State.Revision)
+        if (skipped > StateImport.RevisionMax - salvaged.State.Revision)
         {
             throw new OptionsException("the revision would be too large: specify a lower --bump-revision");
         }
 
         var clusterId = BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong)));
         var keyed = _dataKeys.Read().With(DataKeyFiles.ReadOwn(_options)).Unlock(
-            remains.State.InNewCluster(clusterId, [own], skipped), _options.DataDir, BackupSource.Warn);
+            salvaged.State.InNewCluster(clusterId, [own], skipped), _options.DataDir, BackupSource.Warn);
         var state = keyed.State;
         DataKeyFiles.Store(_disk, _options, state, keyed.Keys);
         SalvagedDirectory.Write(_disk, _options, new ClusterIdentity(clusterId, own.Id, [own]), state);
         System.Console.Out.WriteLine(string.Create(
             CultureInfo.InvariantCulture,
-            $"Saved: revision {remains.Values.Revision} with {state.KeyCount} keys and {state.LeaseCount} leases."));
-        ReportLosses(remains.Values);
+            $"Saved: revision {salvaged.Values.Revision} with {state.KeyCount} keys and {state.LeaseCount} leases."));
+        ReportLosses(salvaged.Values);
         var whole = keyed.Lost.Length == 0 ? "Nothing is missing." : "Only values of secrets are missing.";
-        System.Console.Out.WriteLine(remains.IsWhole ? whole : DescribeLoss(remains, state));
+        System.Console.Out.WriteLine(salvaged.IsWhole ? whole : DescribeLoss(salvaged, state));
         Finish();
     }
 
@@ -128,17 +128,17 @@ internal sealed class SalvageCommand
     private static string Quote(ReadOnlyMemory<byte> key) =>
         $"\"{string.Concat(Encoding.Latin1.GetString(key.Span).Select(c => c is < ' ' or > '~' or '"' or '\\' ? $"\\x{(int)c:x2}" : $"{c}"))}\"";
 
-    private string DescribeLoss(MemberRemains remains, StoreState state)
+    private string DescribeLoss(SalvagedMember salvaged, StoreState state)
     {
-        var (saved, lostKeys) = (remains.Values.Revision, remains.Values.LostKeys.Count);
-        var missing = remains.HasAllEntries ? $"Missing: {lostKeys} keys and {remains.Values.LostCount - lostKeys} earlier values."
+        var (saved, lostKeys) = (salvaged.Values.Revision, salvaged.Values.LostKeys.Count);
+        var missing = salvaged.HasAllEntries ? $"Missing: {lostKeys} keys and {salvaged.Values.LostCount - lostKeys} earlier values."
             : TimesFile.ReadNewest(_disk, DataDirectory.Times(_options)) is { } newest
                 && newest.Revision > saved
             ? string.Create(
                 CultureInfo.InvariantCulture,
                 $"Missing: revisions {saved + 1} to {newest.Revision}, and writes after {DateTimeOffset.FromUnixTimeMilliseconds(newest.Time):yyyy-MM-dd HH:mm:ss} UTC, if there were any.")
             : string.Create(CultureInfo.InvariantCulture, $"Writes after revision {saved} may be missing.");
-        var security = state.Auth.IsEnabled || remains.HasAllEntries ? "" : "\nAuthentication is disabled. If it was enabled before, enable it again.";
+        var security = state.Auth.IsEnabled || salvaged.HasAllEntries ? "" : "\nAuthentication is disabled. If it was enabled before, enable it again.";
         return string.Create(
             CultureInfo.InvariantCulture,
             $"{missing}\nThe next revision is {state.Revision + 1}, and older ones are compacted, so clients that saw lost writes must read everything again.{security}");
@@ -157,9 +157,9 @@ internal sealed class SalvageCommand
     }
 
     /// <summary>Returns this member's entry in the member list of its cluster.</summary>
-    private Member FindOwn(MemberRemains remains)
+    private Member FindOwn(SalvagedMember salvaged)
     {
-        var members = remains.State.Members;
+        var members = salvaged.State.Members;
         if (members.Count > 1 && !_isForced)
         {
             throw new DataDirectoryException(
@@ -169,8 +169,8 @@ internal sealed class SalvageCommand
                 + "--force-new-cluster");
         }
 
-        var own = members.FirstOrDefault(member => member.Id == remains.MemberId)
-            ?? (members.Count == 1 && remains.MemberId == 0 ? members[0] : null)
+        var own = members.FirstOrDefault(member => member.Id == salvaged.MemberId)
+            ?? (members.Count == 1 && salvaged.MemberId == 0 ? members[0] : null)
             ?? throw new DataDirectoryException(
                 $"{_options.DataDir} does not identify its member, or that member was removed from its cluster; use the directory of another "
                 + "member, or a snapshot");

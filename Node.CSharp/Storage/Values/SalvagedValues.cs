@@ -93,7 +93,7 @@ internal sealed class SalvagedValues(IDisk disk, ValueDirectory values)
 
     private byte[] Guess(ValueNeed need, long revision)
     {
-        var (row, operand, remains) = (need.Row, need.Operand.ToArray(), RemainsOf(need.Row));
+        var (row, operand, remains) = (need.Row, need.Operand.ToArray(), ReadDamaged(need.Row));
         // A successful compare-and-swap contains a copy of the value. The checksum alone does not prove that: it is the same for all
         // values that end with their own. For "less" and "greater", a few wrong bytes rarely change the result.
         var isCopy = operand.Length == row.ValueLength && Crc32C.Append(0, operand) == row.Place.Crc;
@@ -105,7 +105,7 @@ internal sealed class SalvagedValues(IDisk disk, ValueDirectory values)
         return isCopy ? operand : remains;
     }
 
-    private byte[] RemainsOf(Row row)
+    private byte[] ReadDamaged(Row row)
     {
         var remains = new byte[row.ValueLength];
         try

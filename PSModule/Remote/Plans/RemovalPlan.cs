@@ -77,7 +77,7 @@ internal static class RemovalPlan
             steps.Add(new Step.Uninstall([leaving]));
             steps.Add(new Step.SetAside([leaving], "old-" + facts.Stamp));
             steps.Add(new Step.DeleteSettings(leaving, isKeySafe));
-            steps.Add(new Step.ShowRemains([leaving], KeepsCluster: false));
+            steps.Add(new Step.ShowLeftovers([leaving], KeepsCluster: false));
             action += ", uninstall the service, and set its data aside";
         }
 
@@ -120,8 +120,8 @@ internal static class RemovalPlan
         Step[] deletion = removesData ? [new Step.DeleteData(facts.Machines)] : [];
         var warning = $"The cluster stays installed on {others.Names()}. Uninstalled members count "
             + "toward its quorum until Remove-KvMachine removes them.";
-        var remains = new Step.ShowRemains(facts.Machines, KeepsCluster: !removesData);
-        return new(facts.Machines.Names(), action, [new Step.Uninstall(facts.Machines), .. deletion, remains])
+        var leftovers = new Step.ShowLeftovers(facts.Machines, KeepsCluster: !removesData);
+        return new(facts.Machines.Names(), action, [new Step.Uninstall(facts.Machines), .. deletion, leftovers])
         {
             Warnings = others.Count > 0 ? [warning] : [],
         };

@@ -78,7 +78,7 @@ internal abstract record Step
 
     /// <summary>Shows the data and secrets that stay on machines without a service. If they keep the cluster,
     /// they can be installed again.</summary>
-    internal sealed record ShowRemains(MachineFacts[] Machines, bool KeepsCluster) : Step;
+    internal sealed record ShowLeftovers(MachineFacts[] Machines, bool KeepsCluster) : Step;
 
     /// <summary>Checks that these machines form one cluster, and records it there and here.</summary>
     internal sealed record Complete(MachineFacts[] Machines, string[] Changed) : Step;

@@ -14,7 +14,7 @@ internal sealed class Rollout(Fleet fleet)
     private readonly IConsole _console = fleet.Console;
     private readonly MemberChanges _members = new(fleet);
     private readonly CertificateChanges _certificates = new(fleet);
-    private readonly Remains _remains = new(fleet);
+    private readonly Leftovers _leftovers = new(fleet);
     private string? _snapshot;
 
     /// <summary>The cluster after the plan; null if the plan leaves none.</summary>
@@ -39,7 +39,7 @@ internal sealed class Rollout(Fleet fleet)
             // The old data is the way back until the cluster works.
             var moved = plan.Steps.OfType<Step.SetAside>().SelectMany(step => step.Machines)
                 .Concat(plan.Steps.OfType<Step.Salvage>().Select(step => step.Survivor));
-            _remains.ShowOldData([.. All.Where(machine => moved.Any(m => m.Index == machine.Index))]);
+            _leftovers.ShowOldData([.. All.Where(machine => moved.Any(m => m.Index == machine.Index))]);
             Backup.WarnOfProblems();
         }
     }
@@ -134,8 +134,8 @@ internal sealed class Rollout(Fleet fleet)
                 fleet.On(machines, machine => machine.RemoveDataAsync());
                 fleet.Record.Remove(machines.Select(m => m.Address));
                 break;
-            case Step.ShowRemains(var machines, var keepsCluster):
-                _remains.ShowAll(machines, keepsCluster);
+            case Step.ShowLeftovers(var machines, var keepsCluster):
+                _leftovers.ShowAll(machines, keepsCluster);
                 break;
             case Step.Complete(var machines, var changed):
                 fleet.Machines.RemoveAll(machine => !machines.Any(m => m.Index == machine.Facts.Index));

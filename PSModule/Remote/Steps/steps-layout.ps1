@@ -131,7 +131,7 @@ function Step-RemoveData {
 function Step-ListOldData { @{ Paths = @(Get-OldPaths | Sort-Object) } }
 
 # Lists all data, settings and keys. An earlier installation may have used the default data directory.
-function Step-ListRemains {
+function Step-ListLeftovers {
     $keyName = [regex]::Escape([IO.Path]::GetFileName($With.BackupKeyFile))
     $backupKeys = Select-Outermost @(
         Get-Entries $settings '^backup\.key'

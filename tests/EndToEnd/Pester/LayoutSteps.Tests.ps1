@@ -108,7 +108,7 @@ Describe 'A member with its log in <Place>' -Tag Linux, Extended -ForEach @(
         $null = New-Item -Force "$($node.DataDirectory)/update-snapshots/20270101-000000.db" -Value top-secret
         $keys = "$machine/etc/backup.key", "$machine/etc/backup.key.1", "$machine/own.key"
         Set-Content ($keys + "$machine/etc/kv.key", "$machine/etc/identity/x", "$machine/state/data/old-20260101-000000/x") top-secret
-        $remains = Invoke-LayoutStep ListRemains @{ BackupKeyFile = "$machine/own.key" }
+        $remains = Invoke-LayoutStep ListLeftovers @{ BackupKeyFile = "$machine/own.key" }
         $remains.BackupKeys | Should -Be $keys
         Find-Secret | Where-Object { $file = $_; -not ($remains.Paths | Where-Object { "$file/".StartsWith("$_/") }) } |
             Sort-Object | Should -Be $keys
@@ -118,7 +118,7 @@ Describe 'A member with its log in <Place>' -Tag Linux, Extended -ForEach @(
     It 'loses all its data to RemoveData, which keeps the backup keys and the files of others' {
         1, 2 | ForEach-Object { Invoke-LayoutStep RemoveData }
         $earlier = "$machine/state/data/old-20260101-000000"
-        $remains = Invoke-LayoutStep ListRemains @{ BackupKeyFile = "$machine/own.key" }
+        $remains = Invoke-LayoutStep ListLeftovers @{ BackupKeyFile = "$machine/own.key" }
         $remains.Paths | Should -Be $earlier
         Find-Secret | Sort-Object | Should -Be ($remains.BackupKeys + "$earlier/x")
         $foreign | Should -Exist

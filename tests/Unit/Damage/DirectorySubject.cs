@@ -138,7 +138,7 @@ internal sealed partial class DirectorySubject : Subject
     {
         var options = new NodeOptions { DataDir = SampleMember.DataDirectory };
         var changes = disk.Changes;
-        if (MemberRemains.Read(disk, options) is not { } remains)
+        if (SalvagedMember.Read(disk, options) is not { } remains)
         {
             return disk.Paths.Any(path => path.EndsWith(".snapshot", StringComparison.Ordinal)
                 && _disk.Exists(path) && disk[path].Content().AsSpan().SequenceEqual(_disk[path].Content()))

@@ -80,7 +80,7 @@ internal sealed class FakeMachine : IMachineSession, IAsyncDisposable
                 return new { Outcome = "Ready" };
             case "SetAside" or "Salvage":
                 return new { Folder = "/data/" + with["Name"] };
-            case "ListRemains" or "ListOldData":
+            case "ListLeftovers" or "ListOldData":
                 return new { Paths = Array.Empty<string>(), BackupKeys = Array.Empty<string>() };
             case "WriteSettings":
                 Settings = SettingsText.FromBytes((byte[])with["Settings"]!);

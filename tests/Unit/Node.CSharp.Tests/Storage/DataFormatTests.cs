@@ -51,7 +51,7 @@ public sealed class DataFormatTests : IDisposable
         var refusal =
             Assert.Throws<DataDirectoryException>(new StartInspection(_options, _disk).RequireUsable);
         Assert.Contains("use a later kvnode", refusal.Message, StringComparison.Ordinal);
-        Assert.Throws<DataDirectoryException>(() => MemberRemains.Read(_disk, _options));
+        Assert.Throws<DataDirectoryException>(() => SalvagedMember.Read(_disk, _options));
     }
 
     [Fact]

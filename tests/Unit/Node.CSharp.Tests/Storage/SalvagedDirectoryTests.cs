@@ -81,7 +81,7 @@ public sealed class SalvagedDirectoryTests
     {
         if (!SalvagedDirectory.IsInterrupted(disk, Options))
         {
-            var remains = MemberRemains.Read(disk, Options)!;
+            var remains = SalvagedMember.Read(disk, Options)!;
             Assert.False(remains.IsWhole);
             var own = Assert.Single(remains.State.Members);
             SalvagedDirectory.Write(disk, Options, new ClusterIdentity(5, own.Id, [own]), remains.State.InNewCluster(5, [own], 1_000), Wal);

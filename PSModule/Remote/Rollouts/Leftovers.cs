@@ -7,7 +7,7 @@ using Kv.PowerShell.Errors;
 namespace Kv.PowerShell.Remote;
 
 /// <summary>Shows the data and secrets that a command leaves on machines, and how to delete them.</summary>
-internal sealed class Remains(Fleet fleet)
+internal sealed class Leftovers(Fleet fleet)
 {
     /// <summary>For machines that stay in the cluster.</summary>
     public void ShowOldData(MachineFacts[] machines) => Show(machines, async machine =>
@@ -20,7 +20,7 @@ internal sealed class Remains(Fleet fleet)
     /// <summary>For machines that no longer have a service.</summary>
     public void ShowAll(MachineFacts[] machines, bool keepsCluster) => Show(machines, async machine =>
     {
-        var (paths, backupKeys, auditLogs) = await fleet[machine].ListRemainsAsync().ConfigureAwait(false);
+        var (paths, backupKeys, auditLogs) = await fleet[machine].ListLeftoversAsync().ConfigureAwait(false);
         List<string> lines = [];
         if (paths.Length > 0)
         {

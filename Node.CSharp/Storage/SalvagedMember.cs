@@ -16,7 +16,7 @@ namespace Kv.Node.Storage;
 /// <param name="HasAllEntries">Whether the log was read to its end.</param>
 /// <param name="CanStart">Whether a node can start with the directory as it is, and has all values.</param>
 /// <param name="Damage">Descriptions and locations of damaged or missing parts.</param>
-internal sealed record MemberRemains(StoreState State, ulong MemberId, bool HasAllEntries, bool CanStart, IReadOnlyList<string> Damage, SalvagedValues Values)
+internal sealed record SalvagedMember(StoreState State, ulong MemberId, bool HasAllEntries, bool CanStart, IReadOnlyList<string> Damage, SalvagedValues Values)
 {
     /// <summary>Whether no data is missing.</summary>
     public bool IsWhole => HasAllEntries && Values.IsWhole;
@@ -24,10 +24,10 @@ internal sealed record MemberRemains(StoreState State, ulong MemberId, bool HasA
     /// <summary>Reads a data directory without changing it. Returns null if no snapshot can be read, because there is
     /// then no state to start from.</summary>
     /// <exception cref="StorageException">The disk failed, or this release cannot read the log.</exception>
-    public static MemberRemains? Read(IDisk disk, NodeOptions options)
+    public static SalvagedMember? Read(IDisk disk, NodeOptions options)
     {
         new DataFormat(disk, options).RequireSupported();
-        var log = LogRemains.Read(disk, DataDirectory.Log(options));
+        var log = SalvagedLog.Read(disk, DataDirectory.Log(options));
         var runs = log.Runs.ToArray();
         var damage = log.Damage.ToList();
         var values = ValueDirectory.ForReading(disk, DataDirectory.Values(options));
@@ -36,7 +36,7 @@ internal sealed record MemberRemains(StoreState State, ulong MemberId, bool HasA
             let run = runs.Where(run => run.Covers(snapshot.Index, snapshot.Term)).MaxBy(run => run.LastIndex)
             orderby run?.LastIndex ?? snapshot.Index descending, snapshot.Index descending
             select (snapshot, run);
-        (MemberRemains Remains, RecoveredLog? Run)? best = null;
+        (SalvagedMember Member, RecoveredLog? Run)? best = null;
         // If values are lost, the log after an older snapshot may still have them.
         foreach (var ((path, term, index), run) in candidates.TakeWhile(
             next => best is not var (remains, run) || (!remains.Values.IsWhole && run is not null && next.run == run)))
@@ -46,7 +46,7 @@ internal sealed record MemberRemains(StoreState State, ulong MemberId, bool HasA
                 var salvaged = new SalvagedValues(disk, values);
                 var state = salvaged.Apply(SnapshotStore.Load(disk, path, term, index, clusterId: null, values).State, run?.EntriesAfter(index, term) ?? []);
                 damage.AddRange([.. salvaged.DamagedFiles.Select(file => $"{file}: some values are missing or have a wrong checksum").Except(damage)]);
-                if (best is null || salvaged.Losses < best.Value.Remains.Values.Losses)
+                if (best is null || salvaged.Losses < best.Value.Member.Values.Losses)
                 {
                     var canStart = best is null && salvaged.DamagedFiles.Count == 0 && ReadWhole(disk, options)?.Covers(index, term) is true;
                     best = (new(state, log.Identity?.MemberId ?? 0, log.HasEnd && run is not null && run == runs[^1], canStart, damage, salvaged), run);
@@ -58,7 +58,7 @@ internal sealed record MemberRemains(StoreState State, ulong MemberId, bool HasA
             }
         }
 
-        return best?.Remains;
+        return best?.Member;
     }
 
     private static RecoveredLog? ReadWhole(IDisk disk, NodeOptions options)

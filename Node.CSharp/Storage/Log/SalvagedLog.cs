@@ -5,7 +5,7 @@ namespace Kv.Node.Storage.Log;
 
 /// <summary>Reads the remains of a damaged log without changing it. Records after a gap are kept in a separate run,
 /// which is usable with a snapshot that covers the gap.</summary>
-internal sealed class LogRemains
+internal sealed class SalvagedLog
 {
     private readonly IDisk _disk;
     private readonly List<WalSegment> _segments = [];
@@ -15,7 +15,7 @@ internal sealed class LogRemains
     /// <summary>Path and offset after the last valid record, and the checksum that the next segment must refer to.</summary>
     private (string Path, long Offset, uint Chain) _end;
 
-    private LogRemains(IDisk disk) => _disk = disk;
+    private SalvagedLog(IDisk disk) => _disk = disk;
 
     /// <summary>The log's owner; null if no header can be read.</summary>
     public WalIdentity? Identity { get; private set; }
@@ -34,29 +34,29 @@ internal sealed class LogRemains
     /// <summary>Reads a directory, which may contain no log.</summary>
     /// <exception cref="StorageException">The disk failed, or the log was written by a newer release or by several
     /// members.</exception>
-    public static LogRemains Read(IDisk disk, string directory)
+    public static SalvagedLog Read(IDisk disk, string directory)
     {
-        var remains = new LogRemains(disk);
+        var salvaged = new SalvagedLog(disk);
         foreach (var name in disk.List(directory))
         {
             if (WalFormat.TryParseName(name, out var sequence, out _))
             {
-                remains._segments.Add(new WalSegment(Path.Combine(directory, name), sequence));
+                salvaged._segments.Add(new WalSegment(Path.Combine(directory, name), sequence));
             }
         }
 
-        if (remains._segments.Count == 0)
+        if (salvaged._segments.Count == 0)
         {
-            remains._damage.Add($"there is no log in {directory}; is it in a --wal-dir?");
+            salvaged._damage.Add($"there is no log in {directory}; is it in a --wal-dir?");
         }
 
-        remains._segments.Sort((left, right) => left.Sequence.CompareTo(right.Sequence));
-        for (var position = 0; position < remains._segments.Count; position++)
+        salvaged._segments.Sort((left, right) => left.Sequence.CompareTo(right.Sequence));
+        for (var position = 0; position < salvaged._segments.Count; position++)
         {
-            remains.ReadSegment(position);
+            salvaged.ReadSegment(position);
         }
 
-        return remains;
+        return salvaged;
     }
 
     private void ReadSegment(int position)

@@ -3,14 +3,14 @@ using Kv.PowerShell.Errors;
 
 namespace Deployment.Tests.Rollouts;
 
-public sealed class RemainsTests : RolloutTestBase
+public sealed class LeftoversTests : RolloutTestBase
 {
     private static readonly string[] Paths = ["/data/old-1", "/anna's log/old-2"];
     private static readonly string[] BackupKeys = ["/etc/kvnode/backup.key"];
 
-    public RemainsTests()
+    public LeftoversTests()
     {
-        Cluster["c"].Steps["ListRemains"] = _ => new { Paths, BackupKeys };
+        Cluster["c"].Steps["ListLeftovers"] = _ => new { Paths, BackupKeys };
         Cluster["c"].Steps["ListOldData"] = _ => new { Paths };
     }
 
@@ -22,7 +22,7 @@ public sealed class RemainsTests : RolloutTestBase
     {
         Cluster.System = system;
         Remove("abc", "c");
-        Assert.Equal("RemoveSettings c; ListRemains c", Cluster.History("RemoveSettings", "List"));
+        Assert.Equal("RemoveSettings c; ListLeftovers c", Cluster.History("RemoveSettings", "List"));
         Assert.EndsWith($"\n  {command}", Cluster.Lines[1]);
         Assert.Matches("(?s)^c: backup keys.*keep a copy.* '/etc/kvnode/backup.key'$", Cluster.Lines[2]);
     }
