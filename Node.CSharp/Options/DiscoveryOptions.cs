@@ -47,7 +47,7 @@ internal sealed record DiscoveryOptions
     public string SrvName { get; init; } = "";
 
     /// <summary>How long to retry if the registry does not respond.</summary>
-    public TimeSpan Patience { get; init; } = TimeSpan.FromMinutes(5);
+    public TimeSpan TimeLimit { get; init; } = TimeSpan.FromMinutes(5);
 
     /// <summary>What surplus members do: <see cref="Exit"/>, or become a proxy, which is not supported.</summary>
     public string Fallback { get; init; } = Exit;

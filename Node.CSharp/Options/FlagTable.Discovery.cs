@@ -42,7 +42,7 @@ internal static partial class FlagTable
         yield return Words("discovery-srv-name", "TEXT", "Suffix of the service name in the SRV records.",
             (o, v) => o with { SrvName = v }, o => o.SrvName);
         yield return Time("discovery-patience", "How long to retry if the registry does not respond.",
-            (o, v) => o with { Patience = v }, o => o.Patience);
+            (o, v) => o with { TimeLimit = v }, o => o.TimeLimit);
         yield return Text("discovery-fallback", Clustering, "exit|proxy", "Surplus members always exit, because there is no proxy mode.",
             (o, v) => o with { Discovery = o.Discovery with { Fallback = FlagValue.Choice(v, DiscoveryOptions.Exit, "proxy") } },
             o => o.Discovery.Fallback);

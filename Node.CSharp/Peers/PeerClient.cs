@@ -22,7 +22,7 @@ internal sealed class PeerClient(PeerOptions options, HttpClient? shared = null)
 {
     /// <summary>Response timeout for a member that accepted the connection. It is long, because the member is running
     /// but may be busy.</summary>
-    private static readonly TimeSpan AnswerPatience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(30);
 
     private readonly HttpClient _client = shared ?? PeerHttp.CreateClient(options);
     private readonly EtcdRequests _etcd = new(options);
@@ -77,9 +77,9 @@ internal sealed class PeerClient(PeerOptions options, HttpClient? shared = null)
         InitialClusterFinder.CompleteAsync(node, logger, token);
 
     public async Task<IReadOnlyList<RemoteCluster>> FindClustersAsync(
-        IEnumerable<Uri> urls, TimeSpan patience, Action<Uri, string> failed, CancellationToken token)
+        IEnumerable<Uri> urls, TimeSpan timeLimit, Action<Uri, string> failed, CancellationToken token)
     {
-        var answers = await Task.WhenAll(urls.Select(url => FindClusterAsync(url, patience, failed, token)));
+        var answers = await Task.WhenAll(urls.Select(url => FindClusterAsync(url, timeLimit, failed, token)));
         return [.. answers.OfType<RemoteCluster>()];
     }
 
@@ -100,14 +100,14 @@ internal sealed class PeerClient(PeerOptions options, HttpClient? shared = null)
         }
     }
 
-    private async Task<RemoteCluster?> FindClusterAsync(Uri url, TimeSpan patience, Action<Uri, string> failed, CancellationToken token)
+    private async Task<RemoteCluster?> FindClusterAsync(Uri url, TimeSpan timeLimit, Action<Uri, string> failed, CancellationToken token)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(token);
         var connected = Promise.New();
         var asking = FindClusterAsync(url, connected, failed, limit.Token, token);
         Task reached = Task.WhenAny(asking, connected.Task);
-        await reached.WaitAsync(patience, token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        limit.CancelAfter(connected.Task.IsCompleted ? AnswerPatience : TimeSpan.Zero);
+        await reached.WaitAsync(timeLimit, token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        limit.CancelAfter(connected.Task.IsCompleted ? AnswerTimeout : TimeSpan.Zero);
         return await asking;
     }
 

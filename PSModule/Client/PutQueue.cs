@@ -16,16 +16,16 @@ namespace Kv.PowerShell.Client;
 /// <param name="client">The connection to write to.</param>
 /// <param name="call">The context of the requests; each request has the full time limit.</param>
 /// <param name="rowsMax">The maximum number of keys in a transaction.</param>
-/// <param name="patience">How long to wait for a full transaction; by default, only while a request is in progress.</param>
+/// <param name="timeLimit">How long to wait for a full transaction; by default, only while a request is in progress.</param>
 /// <param name="stopsAtFailure">Whether to stop writing after a failure until it is taken.</param>
 internal sealed class PutQueue(
-    KvClient client, KvCall call, int rowsMax, TimeSpan patience, bool stopsAtFailure)
+    KvClient client, KvCall call, int rowsMax, TimeSpan timeLimit, bool stopsAtFailure)
 {
     /// <summary>The maximum number of operations in a transaction with etcd's default settings.</summary>
     public const int RowsDefault = 128;
 
     /// <summary>How long to wait for a full transaction.</summary>
-    public static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
+    public static readonly TimeSpan TimeLimit = TimeSpan.FromSeconds(1);
 
     private readonly object _gate = new();
     private readonly Stack<KeyWrite[]> _parts = new();
@@ -129,10 +129,10 @@ internal sealed class PutQueue(
     /// <summary>Takes the next writes to send; null if there are none.</summary>
     private async Task<KeyWrite[]?> TakeAsync()
     {
-        if (patience > TimeSpan.Zero && Due() is { } due)
+        if (timeLimit > TimeSpan.Zero && Due() is { } due)
         {
             using var timer = new CancellationTokenSource();
-            await Task.WhenAny(due, Task.Delay(patience, timer.Token)).ConfigureAwait(false);
+            await Task.WhenAny(due, Task.Delay(timeLimit, timer.Token)).ConfigureAwait(false);
             timer.Cancel();
         }
 

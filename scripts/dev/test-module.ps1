@@ -74,7 +74,7 @@ else { Add-Type -Path $sources -CompilerOptions '-langversion:5' }
 $env:ETCD_ELECTION_TIMEOUT = 10000
 $env:ETCDCTL_DIAL_TIMEOUT = $env:ETCDCTL_COMMAND_TIMEOUT = '2m'
 $env:ETCD_BACKUP_UPLOAD_INTERVAL = '1s'
-. "$harness/patience.ps1"
+. "$harness/timeouts.ps1"
 try {
     $nodes = New-KvCluster spec -Count 3
     if (-not $NoCluster) { $nodes | Start-KvNode }

@@ -24,12 +24,12 @@ public sealed class KvLease : IAsyncDisposable
     /// <summary>Revokes the lease. If it is lost or the cluster is unavailable, that continues in the background.</summary>
     public ValueTask DisposeAsync() => _release();
 
-    /// <param name="patience">How long a release waits for the cluster.</param>
-    internal static KvLease Of(LeaseKeeper keeper, TimeSpan patience)
+    /// <param name="timeLimit">How long a release waits for the cluster.</param>
+    internal static KvLease Of(LeaseKeeper keeper, TimeSpan timeLimit)
     {
         var lost = new CancellationTokenSource();
         keeper.OnEnd(() => Cancel(lost));
-        return new(keeper.Id, keeper.TimeToLive, ReadLost, () => new(keeper.ReleaseAsync(patience)));
+        return new(keeper.Id, keeper.TimeToLive, ReadLost, () => new(keeper.ReleaseAsync(timeLimit)));
 
         // Asking the keeper cancels the token if the lease has expired during a pause of the process.
         CancellationToken ReadLost()

@@ -119,7 +119,7 @@ internal sealed class LeaseKeeper
 
     /// <summary>Revokes the lease in the background. Waits for that only if the lease was still
     /// held.</summary>
-    public async Task ReleaseAsync(TimeSpan patience)
+    public async Task ReleaseAsync(TimeSpan timeLimit)
     {
         if (Interlocked.Exchange(ref _isReleased, 1) == 1)
         {
@@ -129,7 +129,7 @@ internal sealed class LeaseKeeper
         var wasHeld = !HasEnded;
         End(null);
         var revoking = _client.Runtime.Run(RevokeAsync);
-        if (wasHeld && !await _client.Runtime.EndsWithinAsync(revoking, Durations.Min(patience, Remaining))
+        if (wasHeld && !await _client.Runtime.EndsWithinAsync(revoking, Durations.Min(timeLimit, Remaining))
             .ConfigureAwait(false))
         {
             Observer.RevokeDelayed(Id);

@@ -137,10 +137,10 @@ internal sealed class Claim(ClusterClient client, KeyValue row, ResponseHeader h
     }
 
     /// <summary>Revokes the lease if it belongs to the claim, which also deletes the key.</summary>
-    public Task ReleaseAsync(TimeSpan patience)
+    public Task ReleaseAsync(TimeSpan timeLimit)
     {
         (IsReleased, _hasEnded) = (true, true);
-        return keeper?.ReleaseAsync(patience) ?? Task.CompletedTask;
+        return keeper?.ReleaseAsync(timeLimit) ?? Task.CompletedTask;
     }
 
     private void End(string loss)

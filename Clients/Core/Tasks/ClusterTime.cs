@@ -7,7 +7,7 @@ namespace Kv.Client.Core;
 internal sealed class ClusterTime(IRuntime runtime, DateTime reported)
 {
     /// <summary>A member that has just started needs a few seconds to read the other clocks.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan TimeLimit = TimeSpan.FromSeconds(15);
 
     private readonly TimeSpan _received = runtime.Now;
 
@@ -18,7 +18,7 @@ internal sealed class ClusterTime(IRuntime runtime, DateTime reported)
 
     public static async Task<ClusterTime> ReadAsync(ClusterClient client, Call call)
     {
-        var limit = new Deadline(client.Runtime, Patience);
+        var limit = new Deadline(client.Runtime, TimeLimit);
         while (true)
         {
             var time = (await client.SendAsync(new ClockRequest(), call).ConfigureAwait(false)).Time;

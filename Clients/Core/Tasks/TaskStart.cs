@@ -26,7 +26,7 @@ internal sealed record TaskStart(TaskDecision Decision, ClusterTime Time, TaskTu
         var time = await ClusterTime.ReadAsync(client, call).ConfigureAwait(false);
         for (var attempt = 1; ; attempt++)
         {
-            var task = await ReadPatientlyAsync(store, time, call).ConfigureAwait(false);
+            var task = await ReadWithRetriesAsync(store, time, call).ConfigureAwait(false);
             var decision = Decide(store, task, asked, time);
             if (decision.Verdict != TaskVerdict.Run)
             {
@@ -69,7 +69,7 @@ internal sealed record TaskStart(TaskDecision Decision, ClusterTime Time, TaskTu
     /// <summary>Machines often call in the same second. A broken machine that is always the fastest would
     /// then keep the others from ever running the occurrence. So once an attempt at an occurrence has been
     /// given back, a call waits to see whether a run that has just started really continues.</summary>
-    private static async Task<StoredTask> ReadPatientlyAsync(TaskStore store, ClusterTime time, Call call)
+    private static async Task<StoredTask> ReadWithRetriesAsync(TaskStore store, ClusterTime time, Call call)
     {
         var limit = new Deadline(store.Client.Runtime, GiveBackTime);
         while (true)

@@ -165,8 +165,8 @@ internal sealed class TaskTurn(
 
     private async Task<string?> TryRecordAsync(TaskRun ended, Call call)
     {
-        var patience = ended.Outcome == TaskOutcome.Interrupted ? StoppedRecordingTime : RecordingTime;
-        using var limit = new Scope(Client.Closed).CancelAfter(Client.Runtime, patience);
+        var timeout = ended.Outcome == TaskOutcome.Interrupted ? StoppedRecordingTime : RecordingTime;
+        using var limit = new Scope(Client.Closed).CancelAfter(Client.Runtime, timeout);
         using var stopping =
             call.Stop.Register(() => limit.CancelAfter(Client.Runtime, StoppedRecordingTime));
         var recording = call with { Stop = limit.Token };

@@ -10,7 +10,7 @@ namespace Kv.Ctl.CommandLine;
 internal static class Suggestions
 {
     private const int KeysMax = 50;
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan TimeLimit = TimeSpan.FromSeconds(1);
 
     private static readonly Dictionary<string, string[]> Values = new()
     {
@@ -67,7 +67,7 @@ internal static class Suggestions
             }
 
             var settings = await global.ReadAsync(run.Parsed);
-            var limit = global.HasCommandTimeout(run.Parsed) ? settings.CommandTimeout : Patience;
+            var limit = global.HasCommandTimeout(run.Parsed) ? settings.CommandTimeout : TimeLimit;
             using var connection = await Connector.OpenAsync(settings with { DialTimeout = limit, CommandTimeout = limit });
             var (key, end) = KeyRange.Of(words[^1], null, isPrefix: true, isFromKey: false);
             var keys = await connection.ReadAsync(

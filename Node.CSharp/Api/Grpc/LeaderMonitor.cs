@@ -8,7 +8,7 @@ namespace Kv.Node.Api.Grpc;
 internal sealed class LeaderMonitor : IDisposable
 {
     /// <summary>Number of election timeouts without a leader after which streams are cancelled.</summary>
-    private const int PatienceTimeouts = 3;
+    private const int MissedTimeoutsMax = 3;
 
     private readonly Leadership _leadership;
     private readonly TimeSpan _interval;
@@ -47,7 +47,7 @@ internal sealed class LeaderMonitor : IDisposable
         lock (_streams)
         {
             _missed = _leadership.IsKnown ? 0 : _missed + 1;
-            if (_missed < PatienceTimeouts)
+            if (_missed < MissedTimeoutsMax)
             {
                 return;
             }

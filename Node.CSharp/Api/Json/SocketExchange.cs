@@ -12,10 +12,10 @@ internal sealed class SocketExchange : IJsonExchange, IAsyncDisposable
 
     /// <summary>How long a client may take to receive the rest of the stream and to complete the closing handshake. Several MB may
     /// still be on their way when the last response has been sent, and closing the connection earlier would discard them.</summary>
-    private static readonly TimeSpan ClosePatience = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan CloseTimeout = TimeSpan.FromMinutes(10);
 
     /// <summary>The same while the node stops, and for the last send to a client that is leaving.</summary>
-    private static readonly TimeSpan ShortPatience = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan ShortTimeout = TimeSpan.FromSeconds(2);
 
     private readonly WebSocket _socket;
     private readonly Pipe _incoming = new();
@@ -58,11 +58,11 @@ internal sealed class SocketExchange : IJsonExchange, IAsyncDisposable
     {
         token.ThrowIfCancellationRequested();
         // Cancelling a send resets the connection, so allow a short time for it to complete.
-        using var patience = new CancellationTokenSource();
-        await using var ending = Shorten(patience, token);
+        using var timeLimit = new CancellationTokenSource();
+        await using var ending = Shorten(timeLimit, token);
         try
         {
-            await _socket.SendAsync(piece, WebSocketMessageType.Text, isLast, patience.Token);
+            await _socket.SendAsync(piece, WebSocketMessageType.Text, isLast, timeLimit.Token);
         }
         catch (WebSocketException e)
         {
@@ -75,16 +75,16 @@ internal sealed class SocketExchange : IJsonExchange, IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        using var patience = new CancellationTokenSource(ClosePatience);
-        await using var ending = Shorten(patience, _stopping);
+        using var timeLimit = new CancellationTokenSource(CloseTimeout);
+        await using var ending = Shorten(timeLimit, _stopping);
         try
         {
             if (_socket.State is WebSocketState.Open or WebSocketState.CloseReceived)
             {
-                await _socket.CloseOutputAsync(WebSocketCloseStatus.NormalClosure, null, patience.Token);
+                await _socket.CloseOutputAsync(WebSocketCloseStatus.NormalClosure, null, timeLimit.Token);
             }
 
-            await _receiving.WaitAsync(patience.Token);
+            await _receiving.WaitAsync(timeLimit.Token);
         }
         catch (Exception e) when (e is WebSocketException or OperationCanceledException)
         {
@@ -97,8 +97,8 @@ internal sealed class SocketExchange : IJsonExchange, IAsyncDisposable
     }
 
     /// <summary>Leaves only a short time from the moment when the token is cancelled.</summary>
-    private static CancellationTokenRegistration Shorten(CancellationTokenSource patience, CancellationToken token) => token.UnsafeRegister(
-        static patience => ((CancellationTokenSource)patience!).CancelAfter(ShortPatience), patience);
+    private static CancellationTokenRegistration Shorten(CancellationTokenSource timeLimit, CancellationToken token) => token.UnsafeRegister(
+        static timeLimit => ((CancellationTokenSource)timeLimit!).CancelAfter(ShortTimeout), timeLimit);
 
     private async Task ReceiveAsync(CancellationToken aborted)
     {

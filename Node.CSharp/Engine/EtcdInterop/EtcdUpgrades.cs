@@ -18,7 +18,7 @@ namespace Kv.Node.Engine.EtcdInterop;
 internal sealed class EtcdUpgrades(NodeContext node, IPeerNetwork network, Leadership leadership)
 {
     /// <summary>How long to wait for disconnected members before checking entries without them.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan TimeLimit = TimeSpan.FromSeconds(5);
 
     /// <summary>Maximum number of entries waiting for a check. Beyond that, the oldest are dropped.</summary>
     private const int UncheckedMax = 100_000;
@@ -118,7 +118,7 @@ internal sealed class EtcdUpgrades(NodeContext node, IPeerNetwork network, Leade
     /// <summary>True if entries are waiting for a check, and all releases are known or the wait for them has timed out.</summary>
     private bool MayCheck(StoreState state) =>
         _unchecked.TryPeek(out var oldest)
-        && (node.Clock.GetElapsedTime(oldest.At) >= node.Options.PeerTimeout(Patience)
+        && (node.Clock.GetElapsedTime(oldest.At) >= node.Options.PeerTimeout(TimeLimit)
             || Others(state).All(member => network.EtcdReleaseOf(member.Id) is not null));
 
     private async Task FollowAsync(ReplicatedStore store)

@@ -17,7 +17,7 @@ internal sealed class CorruptionMonitor(
 
     /// <summary>How long to wait for members that do not respond when the others cannot determine by majority which
     /// data is wrong. Otherwise a member that is just starting could cause a healthy member to be fenced.</summary>
-    private static readonly TimeSpan VotePatience = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan VoteTimeout = TimeSpan.FromSeconds(20);
 
     private static readonly TimeSpan VotePause = TimeSpan.FromSeconds(1);
 
@@ -135,7 +135,7 @@ internal sealed class CorruptionMonitor(
         var begun = node.Clock.GetTimestamp();
         var members = store.State.Members.Count;
         var hashes = await HashesAsync(Others(), revision, token);
-        while (HashVote.NeedsOthers(hashes, members) && node.Clock.GetElapsedTime(begun) < VotePatience)
+        while (HashVote.NeedsOthers(hashes, members) && node.Clock.GetElapsedTime(begun) < VoteTimeout)
         {
             await Task.Delay(VotePause, node.Clock, token);
             // Request all hashes again, because a compaction during the pause changes every hash.

@@ -225,7 +225,7 @@ internal sealed class MembershipKeeper(
         pipeline.Mailbox.Propose(new LoopProposal(ReadOnlyMemory<byte>.Empty, requested.Term), runInline: false);
 
         // Half of the timeout, so that the caller receives the reason before it gives up.
-        var patience = node.RequestTimeout / 2;
+        var timeLimit = node.RequestTimeout / 2;
         StoreError error;
         do
         {
@@ -236,7 +236,7 @@ internal sealed class MembershipKeeper(
                 throw new ChangeRefusedException(Refusal.NoLeader);
             }
         }
-        while (error == StoreError.LearnerNotReady && node.Clock.GetElapsedTime(started) < patience);
+        while (error == StoreError.LearnerNotReady && node.Clock.GetElapsedTime(started) < timeLimit);
 
         StoreErrors.ThrowIfAny(error);
     }

@@ -40,7 +40,7 @@ internal sealed class ClusterSpace(
         }
 
         _shortSince = limit.AdmittedBytes < 0 ? _shortSince ?? node.Clock.GetTimestamp() : null;
-        var isFull = _shortSince is { } since && node.Clock.GetElapsedTime(since) >= DiskReserve.Patience;
+        var isFull = _shortSince is { } since && node.Clock.GetElapsedTime(since) >= DiskReserve.TimeLimit;
         if (isFull && quota.FullMember is null && !limit.Disk!.IsSelf)
         {
             node.Logger.DiskOfMemberFull(limit.Disk.Name);

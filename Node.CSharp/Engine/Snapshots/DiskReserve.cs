@@ -32,7 +32,7 @@ internal sealed class DiskReserve(NodeContext node, Func<DiskSpace> measure, Fun
     public static readonly TimeSpan ShareInterval = TimeSpan.FromSeconds(5);
 
     /// <summary>A shorter shortage only delays writes, because the node is probably about to delete files.</summary>
-    public static readonly TimeSpan Patience = TimeSpan.FromSeconds(4);
+    public static readonly TimeSpan TimeLimit = TimeSpan.FromSeconds(4);
 
     private volatile bool _isShort;
     private long _shortSince;
@@ -55,7 +55,7 @@ internal sealed class DiskReserve(NodeContext node, Func<DiskSpace> measure, Fun
     public bool IsShort => _isShort;
 
     /// <summary>True if waiting has not helped, so these writes fail.</summary>
-    public bool IsFull => _isShort && node.Clock.GetElapsedTime(Volatile.Read(ref _shortSince)) >= Patience;
+    public bool IsFull => _isShort && node.Clock.GetElapsedTime(Volatile.Read(ref _shortSince)) >= TimeLimit;
 
     /// <summary>Null unless <see cref="IsFull"/>.</summary>
     public string? Problem => IsFull ? $"the disk is full: less than {_bytes >> 20} MiB are free" : null;

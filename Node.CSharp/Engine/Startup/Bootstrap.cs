@@ -14,11 +14,11 @@ namespace Kv.Node.Engine.Startup;
 internal static class Bootstrap
 {
     /// <summary>Connection timeout for the members of an existing cluster.</summary>
-    private static readonly TimeSpan JoinPatience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan JoinTimeout = TimeSpan.FromSeconds(5);
 
     /// <summary>Connection timeout when creating a cluster. It is short because the other members are usually not
     /// running yet. The request only detects that the cluster already exists.</summary>
-    private static readonly TimeSpan NewPatience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan NewTimeout = TimeSpan.FromSeconds(1);
 
     /// <summary>Returns the id and the first state of a member of the initial cluster.</summary>
     public static async Task<MemberOrigin> FindOriginAsync(
@@ -50,9 +50,9 @@ internal static class Bootstrap
             .Where(member => member.Name != options.Name)
             .SelectMany(member => member.PeerUrls)
             .ToArray();
-        var patience = options.PeerTimeout(options.JoinsExistingCluster ? JoinPatience : NewPatience);
+        var timeLimit = options.PeerTimeout(options.JoinsExistingCluster ? JoinTimeout : NewTimeout);
         var failures = new ConcurrentDictionary<Uri, string>();
-        var answers = await search.FindClustersAsync(others, patience, (url, reason) => failures[url] = reason, token);
+        var answers = await search.FindClustersAsync(others, timeLimit, (url, reason) => failures[url] = reason, token);
         var identity = options.JoinsExistingCluster
             ? Choose(options, others, failures, answers)
             : ClusterIdentity.OfNewCluster(options);

@@ -12,11 +12,11 @@ internal interface IClusterSearch
     Task<NodeOptions> DiscoverAsync(NodeOptions node, ILogger logger, CancellationToken token);
 
     /// <summary>Requests the member list from members of a running cluster, in parallel.</summary>
-    /// <param name="patience">Maximum time to accept a connection. Connected members get more time to respond.</param>
+    /// <param name="timeLimit">Maximum time to accept a connection. Connected members get more time to respond.</param>
     /// <param name="failed">Called with each URL that failed and the reason.</param>
     /// <returns>The responses in the order of the URLs.</returns>
     Task<IReadOnlyList<RemoteCluster>> FindClustersAsync(
-        IEnumerable<Uri> urls, TimeSpan patience, Action<Uri, string> failed, CancellationToken token);
+        IEnumerable<Uri> urls, TimeSpan timeLimit, Action<Uri, string> failed, CancellationToken token);
 
     /// <summary>Returns the ids of those members that are running, and accept this one as a member with the same history.</summary>
     Task<ulong[]> FindRunningAsync(WalIdentity self, Roster roster, IEnumerable<Member> members, CancellationToken token) =>

@@ -91,7 +91,7 @@ internal static class EtcdChecks
         {
             Content = new StringContent($$"""{"revision":{{revision}}}""", Encoding.UTF8, "application/json"),
         };
-        using var limit = new CancellationTokenSource(NodeChecks.PeerPatience);
+        using var limit = new CancellationTokenSource(NodeChecks.PeerTimeout);
         try
         {
             using var answer = await client.SendAsync(request, limit.Token);

@@ -12,14 +12,14 @@ namespace Kv.Node.Hosting.Commands;
 internal static class GatewayDownload
 {
     /// <summary>Without pings, only a long silence shows a failure: a large store takes time to begin its snapshot.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan TimeLimit = TimeSpan.FromMinutes(5);
 
     /// <summary>Returns null if no gateway responds.</summary>
     /// <exception cref="KvException">The node refused, or the download was interrupted.</exception>
     public static async Task<SavedSnapshot?> TryAsync(ClientSettings settings, Uri endpoint, Stream file)
     {
         var tls = ClientTls.Read(settings);
-        using var client = new HttpClient(new SocketsHttpHandler { SslOptions = tls }) { BaseAddress = endpoint, Timeout = Patience };
+        using var client = new HttpClient(new SocketsHttpHandler { SslOptions = tls }) { BaseAddress = endpoint, Timeout = TimeLimit };
         if (endpoint.Scheme == "https" && (tls.ClientCertificateContext?.TargetCertificate ?? tls.ClientCertificates?[0]) is X509Certificate2 own)
         {
             client.DefaultRequestHeaders.Add(CertificateProof.Header, CertificateProof.Of(own));
@@ -33,7 +33,7 @@ internal static class GatewayDownload
             using var request = new HttpRequestMessage(HttpMethod.Post, "/v3/maintenance/snapshot") { Content = new StringContent("{}") };
             using var response = await client.SendAsync(request, HttpCompletionOption.ResponseHeadersRead);
             using var lines = new StreamReader(await response.Content.ReadAsStreamAsync());
-            while (await lines.ReadLineAsync().WaitAsync(Patience) is { } line)
+            while (await lines.ReadLineAsync().WaitAsync(TimeLimit) is { } line)
             {
                 var result = JsonNode.Parse(line)?["result"];
                 await file.WriteAsync(Convert.FromBase64String($"{result?["blob"] ?? throw Refusal(line)}"));

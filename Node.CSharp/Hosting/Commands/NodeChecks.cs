@@ -18,7 +18,7 @@ namespace Kv.Node.Hosting.Commands;
 /// <summary>The individual checks of <c>kvnode check</c>.</summary>
 internal static class NodeChecks
 {
-    public static readonly TimeSpan PeerPatience = TimeSpan.FromSeconds(3);
+    public static readonly TimeSpan PeerTimeout = TimeSpan.FromSeconds(3);
 
     /// <summary>Leases and tokens depend on synchronized clocks. etcd warns above the same difference.</summary>
     private static readonly TimeSpan ClockDifferenceMax = TimeSpan.FromSeconds(1);
@@ -217,7 +217,7 @@ internal static class NodeChecks
     {
         var what = $"member {name} at {url.OriginalString}";
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(token);
-        limit.CancelAfter(PeerPatience);
+        limit.CancelAfter(PeerTimeout);
         try
         {
             var asked = DateTimeOffset.UtcNow;

@@ -70,7 +70,7 @@ internal static class QuotaCheck
 
     private static async Task<Answer> AskAsync(string name, Uri url, HttpClient client, NodeTls tls)
     {
-        using var limit = new CancellationTokenSource(NodeChecks.PeerPatience);
+        using var limit = new CancellationTokenSource(NodeChecks.PeerTimeout);
         MemberDocument[]? members;
         try
         {
@@ -112,7 +112,7 @@ internal static class QuotaCheck
             return new(name, Problem: "its client URL is a Unix socket");
         }
 
-        using var limit = new CancellationTokenSource(NodeChecks.PeerPatience);
+        using var limit = new CancellationTokenSource(NodeChecks.PeerTimeout);
         using var port = new EtcdClientPort(clientUrl, tls);
         try
         {

@@ -31,7 +31,7 @@ internal static class InitialClusterFinder
         var clusterToken = discovery.Url.Length > 0 ? discovery.Url : discovery.Token;
         var self = new InitialMember(options.Name, options.InitialAdvertisePeerUrls);
         var id = ClusterIdentity.MemberIdOf(self.PeerUrls, clusterToken);
-        var search = new RegistryDiscovery(registry, discovery.Patience, TimeProvider.System, logger);
+        var search = new RegistryDiscovery(registry, discovery.TimeLimit, TimeProvider.System, logger);
         var cluster = await search.FindAsync(id.ToString("x", CultureInfo.InvariantCulture), self, token);
         logger.DiscoveryDone(registry.Name, UrlList.ShowCluster(cluster));
         return options with

@@ -7,8 +7,8 @@ namespace Kv.Node.Peers.Discovery;
 
 /// <summary>Discovers the initial cluster through a v2 or v3 registry: reads the cluster size, registers this member
 /// and waits for the others. The first members to register form the cluster.</summary>
-/// <param name="patience">How long to retry while the registry does not respond.</param>
-internal sealed class RegistryDiscovery(IRegistry registry, TimeSpan patience, TimeProvider clock, ILogger logger)
+/// <param name="timeLimit">How long to retry while the registry does not respond.</param>
+internal sealed class RegistryDiscovery(IRegistry registry, TimeSpan timeLimit, TimeProvider clock, ILogger logger)
 {
     private static readonly TimeSpan DelayMin = TimeSpan.FromSeconds(1);
 
@@ -118,11 +118,11 @@ internal sealed class RegistryDiscovery(IRegistry registry, TimeSpan patience, T
             }
             catch (RegistryUnavailableException problem)
             {
-                if (clock.GetElapsedTime(started) + delay > patience)
+                if (clock.GetElapsedTime(started) + delay > timeLimit)
                 {
                     throw new DiscoveryException(
                         $"too many retries: {registry.Name} does not respond ({problem.Message}); --discovery-patience is "
-                        + GoDuration.Show(patience));
+                        + GoDuration.Show(timeLimit));
                 }
 
                 logger.DiscoveryRetrying(registry.Name, problem.Message, (long)delay.TotalSeconds);

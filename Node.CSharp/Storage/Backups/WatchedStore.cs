@@ -4,7 +4,7 @@ namespace Kv.Node.Storage.Backups;
 /// runs on the thread pool, where it can be abandoned.</summary>
 internal sealed class WatchedStore(IBackupStore store, TimeProvider clock) : IBackupStore
 {
-    public static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    public static readonly TimeSpan TimeLimit = TimeSpan.FromSeconds(30);
 
     /// <summary>Limits the threads that abandoned requests can block.</summary>
     private const int RunningMax = 8;
@@ -23,7 +23,7 @@ internal sealed class WatchedStore(IBackupStore store, TimeProvider clock) : IBa
     public static void ReportProgress(CancellationToken token)
     {
         token.ThrowIfCancellationRequested();
-        Deadline.Value?.Change(Patience, Timeout.InfiniteTimeSpan);
+        Deadline.Value?.Change(TimeLimit, Timeout.InfiniteTimeSpan);
     }
 
     public Task<long?> FreeBytesAsync(CancellationToken token) => RunAsync("read", "the free space", store.FreeBytesAsync, token);
@@ -63,8 +63,8 @@ internal sealed class WatchedStore(IBackupStore store, TimeProvider clock) : IBa
         }
 
         using var source = CancellationTokenSource.CreateLinkedTokenSource(token);
-        var patience = Patience + TimeSpan.FromSeconds(sentBytes / BytesPerSecondMin);
-        await using var deadline = clock.CreateTimer(_ => source.Cancel(), null, patience, Timeout.InfiniteTimeSpan);
+        var timeLimit = TimeLimit + TimeSpan.FromSeconds(sentBytes / BytesPerSecondMin);
+        await using var deadline = clock.CreateTimer(_ => source.Cancel(), null, timeLimit, Timeout.InfiniteTimeSpan);
         var limit = source.Token;
         Deadline.Value = deadline;
         try
@@ -73,8 +73,8 @@ internal sealed class WatchedStore(IBackupStore store, TimeProvider clock) : IBa
         }
         catch (Exception failure) when (!token.IsCancellationRequested && (failure is OperationCanceledException || limit.IsCancellationRequested))
         {
-            var rate = patience > Patience ? $", or slower than {BytesPerSecondMin / 1_000} kB/s" : "";
-            throw new BackupStoreException($"cannot {operation} {name} in {Address}: no progress for {Patience.TotalSeconds} s{rate}", failure);
+            var rate = timeLimit > TimeLimit ? $", or slower than {BytesPerSecondMin / 1_000} kB/s" : "";
+            throw new BackupStoreException($"cannot {operation} {name} in {Address}: no progress for {TimeLimit.TotalSeconds} s{rate}", failure);
         }
     }
 

@@ -17,7 +17,7 @@ internal sealed class TimeIndex(TimesFile file, TimeProvider clock, ILogger logg
     private const long IdleWrite = 60_000;
 
     /// <summary>A time before all points counts as wrong for this long. After that, the points do.</summary>
-    private static readonly TimeSpan ClockPatience = TimeSpan.FromHours(1);
+    private static readonly TimeSpan ClockTimeout = TimeSpan.FromHours(1);
 
     private readonly Lock _lock = new();
     private long _plausibleAt = clock.GetTimestamp();
@@ -36,7 +36,7 @@ internal sealed class TimeIndex(TimesFile file, TimeProvider clock, ILogger logg
         lock (_lock)
         {
             var now = clock.GetUtcNow().ToUnixTimeMilliseconds();
-            if (now < Revisions.Span?.First && clock.GetElapsedTime(_plausibleAt) < ClockPatience)
+            if (now < Revisions.Span?.First && clock.GetElapsedTime(_plausibleAt) < ClockTimeout)
             {
                 return;
             }

@@ -145,7 +145,7 @@ public sealed class SetKvKeyCommand : KvConnectedCommandBase, ICommented
                 Used.Client,
                 _call,
                 Batch > 0 ? Batch : PutQueue.RowsDefault,
-                Batch > 0 ? PutQueue.Patience : System.TimeSpan.Zero,
+                Batch > 0 ? PutQueue.TimeLimit : System.TimeSpan.Zero,
                 stopsAtFailure: !ToleratesErrors);
             _session = Session;
             _session.FlushWrites();

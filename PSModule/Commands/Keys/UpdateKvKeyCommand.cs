@@ -17,7 +17,7 @@ namespace Kv.PowerShell.Commands;
 public sealed class UpdateKvKeyCommand : KvConnectedCommandBase, ICommented
 {
     private const int PauseMaxMs = 250;
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan TimeLimit = TimeSpan.FromMinutes(2);
 
     /// <summary>Windows PowerShell would seed it with the time, which rivals share.</summary>
     private readonly Random _random = new(Guid.NewGuid().GetHashCode());
@@ -92,7 +92,7 @@ public sealed class UpdateKvKeyCommand : KvConnectedCommandBase, ICommented
     private KeyValue Update()
     {
         var read = new RangeRequest { Key = KvText.Encode(Key) };
-        var deadline = new Deadline(Used.Client.Core.Runtime, GivenTimeout ?? Patience);
+        var deadline = new Deadline(Used.Client.Core.Runtime, GivenTimeout ?? TimeLimit);
         for (var pause = 4; ; pause = Math.Min(2 * pause, PauseMaxMs))
         {
             var current = Send((client, call) => client.RangeAsync(read, call)).Kvs.FirstOrDefault();

@@ -92,7 +92,7 @@ public sealed class CancelTests(Store store) : IClassFixture<Store>
             var value = page.GetByRole(AriaRole.Textbox, new() { Name = "Value" });
             await value.FillAsync("mine");
             await page.DialogButton("Save").ClickAsync();
-            var request = await held.Task.WaitAsync(Eventually.Patience);
+            var request = await held.Task.WaitAsync(Eventually.TimeLimit);
 
             await value.PressAsync("x");
             Assert.Equal("mine", await value.InputValueAsync());
@@ -114,7 +114,7 @@ public sealed class CancelTests(Store store) : IClassFixture<Store>
         await page.RouteAsync($"**{path}", route =>
             route.Request.PostData!.Contains(text, StringComparison.Ordinal) && held.TrySetResult(route) ? Task.CompletedTask : route.ContinueAsync());
         await page.DialogButton(button).ClickAsync();
-        var request = await held.Task.WaitAsync(Eventually.Patience);
+        var request = await held.Task.WaitAsync(Eventually.TimeLimit);
         await page.DialogButton(button == "Export" ? "Cancel" : "Close").ClickAsync();
         await Expect(page.Locator("dialog")).ToHaveCountAsync(0);
         return request;

@@ -39,7 +39,7 @@ internal static class Chromium
             Locale = "en-US",
             ReducedMotion = ReducedMotion.Reduce,
         });
-        profile.SetDefaultTimeout((float)Eventually.Patience.TotalMilliseconds);
+        profile.SetDefaultTimeout((float)Eventually.TimeLimit.TotalMilliseconds);
         var page = await profile.NewPageAsync();
         var complaints = new List<string>();
         page.Console += (_, message) =>
@@ -94,7 +94,7 @@ internal static class Chromium
 
     private static async Task<IBrowser> StartAsync()
     {
-        Assertions.SetDefaultExpectTimeout((float)Eventually.Patience.TotalMilliseconds);
+        Assertions.SetDefaultExpectTimeout((float)Eventually.TimeLimit.TotalMilliseconds);
         var playwright = await Playwright.CreateAsync();
         return await playwright.Chromium.LaunchAsync(new() { ExecutablePath = Tools.Chromium, Args = Arguments });
     }

@@ -106,7 +106,7 @@ public sealed class HostileContentTests(Store store) : IClassFixture<Store>
     private static Task HasTextAsync(ILocator element, string text) => Expect(element).ToHaveJSPropertyAsync("textContent", text);
 
     private Task<string> InShellAsync(string line) =>
-        Command.RunAsync("bash", "-c", $"kvctl() {{ ETCDCTL_API=3 '{Tools.NewEtcdCtl}' {string.Join(' ', EtcdCtl.Patience)} \"$@\"; }}; {line}");
+        Command.RunAsync("bash", "-c", $"kvctl() {{ ETCDCTL_API=3 '{Tools.NewEtcdCtl}' {string.Join(' ', EtcdCtl.TimeoutFlags)} \"$@\"; }}; {line}");
 
     internal static Task<string> InPowerShellAsync(string line) => Command.RunAsync("dotnet", Pwsh.Arguments(line));
 }

@@ -33,7 +33,7 @@ internal static partial class UserTerminal
         var line = string.Join(' ', words.Select(word => $"'{word.Replace("'", @"'\''")}'"));
         using var terminal = Command.Begin(
             "script", new Dictionary<string, string> { ["TERM"] = "dumb" }, ["-qec", line, "/dev/null"]);
-        using var limit = new CancellationTokenSource(Eventually.Patience);
+        using var limit = new CancellationTokenSource(Eventually.TimeLimit);
         using var killing = limit.Token.Register(() => terminal.Kill(entireProcessTree: true));
         var (shown, answered, buffer) = ("", 0, new char[4096]);
         while (await terminal.StandardOutput.ReadAsync(buffer) is > 0 and var count)

@@ -50,7 +50,7 @@ public sealed class ChangeTests(SharedServer server)
     {
         await _kv.SyncPrefixAsync(_folder + "a/", Values(300));
         using var relay = FaultyRelay.To(server.Server.Endpoint);
-        using var kv = Patient.Client($"Endpoints={relay.Url}");
+        using var kv = TestClients.Client($"Endpoints={relay.Url}");
         using var shell = isModule ? ModuleDriver.Connect(new([relay.Url])) : null;
         relay.MutesLargeRequests = true;
 

@@ -36,7 +36,7 @@ public sealed class ConnectionTests
         // Linux ignores connection attempts once the queue is full.
         using var filler = new TcpClient();
         await filler.ConnectAsync((IPEndPoint)silent.LocalEndpoint);
-        using var limit = new CancellationTokenSource(Eventually.Patience);
+        using var limit = new CancellationTokenSource(Eventually.TimeLimit);
         using var socket = await Sockets.RaceAsync([(IPEndPoint)silent.LocalEndpoint, (IPEndPoint)open.LocalEndpoint], limit.Token);
         Assert.Equal(((IPEndPoint)open.LocalEndpoint).Port, ((IPEndPoint)socket.RemoteEndPoint!).Port);
     }
@@ -57,7 +57,7 @@ public sealed class ConnectionTests
 
         var file = Path.Combine(cluster.Directory, "password");
         await File.WriteAllTextAsync(file, "old\r\n \r\n");
-        using var kv = Patient.Client(
+        using var kv = TestClients.Client(
             $"Endpoints={cluster.Endpoints};CaFile={authority.AuthorityFile};CertFile={certificate};KeyFile={key};User=app;PasswordFile={file}");
         await kv.PingAsync();
         Assert.Equal(StatusCode.PermissionDenied, (await Assert.ThrowsAsync<KvException>(() => kv.LockAsync("other"))).StatusCode);

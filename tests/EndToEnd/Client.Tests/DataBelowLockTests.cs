@@ -38,7 +38,7 @@ public sealed class DataBelowLockTests(SharedServer server)
         {
             Assert.False(waiter.IsCompleted);
             await holders[0].DisposeAsync();
-            holders = [.. holders.Skip(1), await waiter.WaitAsync(Eventually.Patience)];
+            holders = [.. holders.Skip(1), await waiter.WaitAsync(Eventually.TimeLimit)];
         }
 
         await Task.WhenAll(holders.Select(held => held.DisposeAsync().AsTask()));
@@ -51,7 +51,7 @@ public sealed class DataBelowLockTests(SharedServer server)
         await using var leaders = _kv.WatchLeaderAsync("chief").GetAsyncEnumerator();
         Assert.Null(await NextAsync());
         await _kv.PutAsync("chief/new", "data");
-        var first = await _kv.CampaignAsync("chief", "anna").WaitAsync(Eventually.Patience);
+        var first = await _kv.CampaignAsync("chief", "anna").WaitAsync(Eventually.TimeLimit);
         Assert.Equal("anna", await NextAsync());
 
         await FillAsync("chief/later", 3);
@@ -64,7 +64,7 @@ public sealed class DataBelowLockTests(SharedServer server)
 
         async Task<string?> NextAsync()
         {
-            Assert.True(await leaders.MoveNextAsync().AsTask().WaitAsync(Eventually.Patience));
+            Assert.True(await leaders.MoveNextAsync().AsTask().WaitAsync(Eventually.TimeLimit));
             return leaders.Current?.Value.ToString();
         }
     }
@@ -79,7 +79,7 @@ public sealed class DataBelowLockTests(SharedServer server)
         await _kv.PutAsync(first.Key, "data");
 
         await Eventually.Holds(() => first.Lost.IsCancellationRequested, "the loss is reported");
-        await (await second.WaitAsync(Eventually.Patience)).DisposeAsync();
+        await (await second.WaitAsync(Eventually.TimeLimit)).DisposeAsync();
     }
 
     private async Task FillAsync(string prefix, int amount)

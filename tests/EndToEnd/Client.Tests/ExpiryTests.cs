@@ -96,7 +96,7 @@ public sealed class ExpiryTests(SharedServer server)
             await RunAsync(cluster.Endpoints, command);
         }
 
-        using var kv = Patient.Client($"Endpoints={cluster.Endpoints};User=app;Password=pw");
+        using var kv = TestClients.Client($"Endpoints={cluster.Endpoints};User=app;Password=pw");
         await kv.PutAsync("inbox", "", Hour);
         await kv.PutAsync("app/a", "", Hour);
         var lease = await LeaseOfAsync(kv, "app/a");

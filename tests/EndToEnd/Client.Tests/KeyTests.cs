@@ -102,7 +102,7 @@ public sealed class KeyTests(SharedServer server)
     {
         using var silent = FaultyRelay.To(server.Server.Endpoint);
         silent.IsCut = true;
-        using var kv = Patient.Client($"Endpoints={silent.Url},{server.Server.Endpoint}");
+        using var kv = TestClients.Client($"Endpoints={silent.Url},{server.Server.Endpoint}");
         Assert.True(await kv.TryCreateAsync("second", ""));
         using var alone = new KvClient($"Endpoints={silent.Url};Timeout=0.2");
         await Assert.ThrowsAsync<KvUnavailableException>(() => alone.PutAsync("never", ""));

@@ -60,7 +60,7 @@ public sealed class Lineage : IAsyncLifetime
 
         public async Task<bool> HasAsync(string key, string login = "")
         {
-            using var kv = Patient.Client($"Endpoints={Url};{login}");
+            using var kv = TestClients.Client($"Endpoints={Url};{login}");
             return await kv.GetAsync(key) is not null;
         }
 

@@ -17,7 +17,7 @@ public sealed class PastKeyTests
         using var cluster = TestCluster.Plan(1);
         cluster.Nodes[0].Program = program;
         await cluster.Nodes[0].Start().WhenReadyAsync();
-        using var kv = Patient.Client($"Endpoints={cluster.Endpoints}");
+        using var kv = TestClients.Client($"Endpoints={cluster.Endpoints}");
         Assert.Equal("", await HistoryAsync("a"));
         await kv.PutAsync("a", "one");
         await kv.Transaction().Put("a", "two").Put("ab", "x").CommitAsync();

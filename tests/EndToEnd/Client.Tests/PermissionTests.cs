@@ -13,8 +13,8 @@ public sealed class PermissionTests(PermissionTests.Users users) : IClassFixture
     public async Task Reading_and_writing_the_prefix_suffices_for_locks_and_elections()
     {
         using var log = new TestLog();
-        using var kv = log.Connect(Patient.Settings(users.Of("both")));
-        using var reader = Patient.Client(users.Of("reader"));
+        using var kv = log.Connect(TestClients.Settings(users.Of("both")));
+        using var reader = TestClients.Client(users.Of("reader"));
         var two = new KvLockOptions { MaxHolders = 2 };
         await kv.LockForOwnerAsync("job", "a", Hour, two);
         await kv.ResumeLockAsync("job", "a", Hour);
@@ -45,7 +45,7 @@ public sealed class PermissionTests(PermissionTests.Users users) : IClassFixture
     [InlineData("name")]
     public async Task Fewer_permissions_take_no_lock(string user)
     {
-        using var kv = Patient.Client(users.Of(user));
+        using var kv = TestClients.Client(users.Of(user));
         var expected = $@"^etcdserver: permission denied \(user '{user}', key 'job/\w+', prefix 'job/'\)$";
         Assert.Matches(expected, await DeniedAsync(() => kv.LockAsync("job")));
         Assert.Matches(expected, await DeniedAsync(() => kv.CampaignAsync("job", "me")));
@@ -61,7 +61,7 @@ public sealed class PermissionTests(PermissionTests.Users users) : IClassFixture
     public async Task A_denial_names_the_user_and_the_keys_except_in_a_trace_and_in_kvctl()
     {
         using var trace = new TestTrace();
-        using var kv = Patient.Client(users.Of("reader"));
+        using var kv = TestClients.Client(users.Of("reader"));
         Assert.Equal(
             @"etcdserver: permission denied (user 'reader', key 'a\x0ab')",
             await DeniedAsync(() => kv.PutAsync("a\nb", "secret")));
@@ -76,7 +76,7 @@ public sealed class PermissionTests(PermissionTests.Users users) : IClassFixture
             .Put("a", "").Get("b").Else().Delete("c").Get("d");
         Assert.EndsWith("key 'a', key 'b', key 'c' and 2 more)", await DeniedAsync(() => many.CommitAsync()));
 
-        using var certified = Patient.Client(users.WithCertificate);
+        using var certified = TestClients.Client(users.WithCertificate);
         Assert.EndsWith("(user 'name', key 'a')", await DeniedAsync(() => certified.GetAsync("a")));
         Assert.Empty(await certified.GetHistoryAsync("job").ToListAsync());
         var command = await KvCtl.TryAsync([.. users.Flags("reader"), "put", "a", "b"]);

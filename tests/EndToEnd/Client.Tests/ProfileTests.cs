@@ -20,7 +20,7 @@ public sealed class ProfileTests(Lineage clusters) : IClassFixture<Lineage>
     {
         using var address = Original.Address();
         using var log = new TestLog();
-        using var kv = log.Connect(Patient.Settings(Original.Profile(address.Url)));
+        using var kv = log.Connect(TestClients.Settings(Original.Profile(address.Url)));
         await kv.PingAsync();
         foreach (var successor in new[] { Successor, clusters.SecondSuccessor })
         {
@@ -35,7 +35,7 @@ public sealed class ProfileTests(Lineage clusters) : IClassFixture<Lineage>
     [Fact]
     public async Task Locks_and_watches_work_at_a_successor()
     {
-        using var kv = Patient.Client(Original.Profile(Successor.Url));
+        using var kv = TestClients.Client(Original.Profile(Successor.Url));
         await using var held = await kv.LockAsync(_key);
         var batch = await kv.WatchAsync(_key, held.FencingToken).FirstAsync();
         Assert.Equal(held.Key, Assert.Single(batch.Changes).Key);
@@ -50,7 +50,7 @@ public sealed class ProfileTests(Lineage clusters) : IClassFixture<Lineage>
     public async Task A_new_client_prefers_the_newest_successor_in_any_order_of_endpoints(string order)
     {
         Lineage.Store[] all = [Original, Successor, clusters.SecondSuccessor, clusters.Copy];
-        using var kv = Patient.Client(Original.Profile([.. order.Select(digit => all[digit - '0'].Url)]));
+        using var kv = TestClients.Client(Original.Profile([.. order.Select(digit => all[digit - '0'].Url)]));
         await kv.PutAsync(_key, "");
         Assert.True(await all[order.Contains('2') ? 2 : 1].HasAsync(_key));
     }
@@ -58,7 +58,7 @@ public sealed class ProfileTests(Lineage clusters) : IClassFixture<Lineage>
     [Fact]
     public async Task A_copy_is_refused()
     {
-        using var kv = Patient.Client(Original.Profile(clusters.Copy.Url));
+        using var kv = TestClients.Client(Original.Profile(clusters.Copy.Url));
         var refusal = await Assert.ThrowsAsync<KvException>(() => kv.PutAsync(_key, ""));
         Assert.Equal(StatusCode.FailedPrecondition, refusal.StatusCode);
         Assert.StartsWith(
@@ -73,7 +73,7 @@ public sealed class ProfileTests(Lineage clusters) : IClassFixture<Lineage>
     {
         using var address = FaultyRelay.To(Nowhere());
         using var connection = new Transport.Connection(
-            KvClientOptions.Parse(Patient.Settings(Original.Profile(clusters.Copy.Url, address.Url)))
+            KvClientOptions.Parse(TestClients.Settings(Original.Profile(clusters.Copy.Url, address.Url)))
                 .ToSettings());
         var (member, errors) = await connection.Core.Members.SearchAsync();
         Assert.Null(member);
@@ -87,7 +87,7 @@ public sealed class ProfileTests(Lineage clusters) : IClassFixture<Lineage>
     {
         using var address = Successor.Address();
         using var log = new TestLog();
-        using var kv = log.Connect(Patient.Settings(Original.Profile(address.Url)));
+        using var kv = log.Connect(TestClients.Settings(Original.Profile(address.Url)));
         await kv.PingAsync();
 
         address.Redirect(Original.Url);
@@ -108,7 +108,7 @@ public sealed class ProfileTests(Lineage clusters) : IClassFixture<Lineage>
     {
         using var balancer = Original.Address();
         balancer.Redirect(Original.Url, Successor.Url, Original.Url);
-        using var kv = Patient.Client(Original.Profile(balancer.Url));
+        using var kv = TestClients.Client(Original.Profile(balancer.Url));
         for (var wrong = 0; wrong < 8; wrong++)
         {
             await kv.PingAsync();
@@ -131,7 +131,7 @@ public sealed class ProfileTests(Lineage clusters) : IClassFixture<Lineage>
 
         // The successor is down, so the client settles on the replaced cluster.
         address.Redirect(Nowhere());
-        using var kv = Patient.Client($"{original.Profile(original.Url, address.Url)};{Login}");
+        using var kv = TestClients.Client($"{original.Profile(original.Url, address.Url)};{Login}");
         Assert.Contains(
             "authentication failed", (await Assert.ThrowsAsync<KvException>(() => kv.PingAsync())).Message);
         address.Redirect(successor.Url);
@@ -141,14 +141,14 @@ public sealed class ProfileTests(Lineage clusters) : IClassFixture<Lineage>
         // A replaced cluster that ignores the header must not get as far as refusing the password.
         using var older = original.Address();
         older.HidesClusterId = true;
-        using var mixed = Patient.Client($"{original.Profile(older.Url, successor.Url)};{Login}");
+        using var mixed = TestClients.Client($"{original.Profile(older.Url, successor.Url)};{Login}");
         Assert.NotNull(await mixed.GetAsync(_key));
 
         // A client with a token of the replaced cluster reads the current password for its new login.
         var file = Path.Combine(original.Folder, "password");
         await File.WriteAllTextAsync(file, "old");
         address.Redirect(original.Url);
-        using var running = Patient.Client($"{original.Profile(address.Url)};User=root;PasswordFile={file}");
+        using var running = TestClients.Client($"{original.Profile(address.Url)};User=root;PasswordFile={file}");
         Assert.Null(await running.GetAsync(_key));
         await File.WriteAllTextAsync(file, "new");
         address.Redirect(successor.Url);
@@ -160,7 +160,7 @@ public sealed class ProfileTests(Lineage clusters) : IClassFixture<Lineage>
     {
         using var address = Original.Address();
         address.HidesClusterId = true;
-        using var kv = Patient.Client(Original.Profile(address.Url));
+        using var kv = TestClients.Client(Original.Profile(address.Url));
         await kv.PingAsync();
 
         address.Redirect(clusters.Copy.Url);
@@ -179,7 +179,7 @@ public sealed class ProfileTests(Lineage clusters) : IClassFixture<Lineage>
     [Fact]
     public async Task Endpoints_override_the_profile_and_turn_off_its_check()
     {
-        using var kv = Patient.Client($"{Original.Profile(Original.Url)};Endpoints={clusters.Copy.Url}");
+        using var kv = TestClients.Client($"{Original.Profile(Original.Url)};Endpoints={clusters.Copy.Url}");
         await kv.PutAsync(_key, "");
         Assert.True(await clusters.Copy.HasAsync(_key));
     }
@@ -187,11 +187,11 @@ public sealed class ProfileTests(Lineage clusters) : IClassFixture<Lineage>
     [Fact]
     public async Task Settings_load_through_a_profile()
     {
-        var connectionString = Patient.Settings(Original.Profile(Successor.Url));
+        var connectionString = TestClients.Settings(Original.Profile(Successor.Url));
         using var kv = new KvClient(connectionString);
         await kv.PutAsync($"{_key}/Color", "blue");
         using var settings = (ConfigurationRoot)new ConfigurationBuilder()
-            .AddKv(connectionString, $"{_key}/", startupTimeout: Eventually.Patience).Build();
+            .AddKv(connectionString, $"{_key}/", startupTimeout: Eventually.TimeLimit).Build();
         Assert.Equal("blue", settings["Color"]);
     }
 
@@ -206,7 +206,7 @@ public sealed class ProfileTests(Lineage clusters) : IClassFixture<Lineage>
         var path = Path.Combine(cluster.Directory, "prod.kvprofile");
         await File.WriteAllTextAsync(
             path, $"endpoints: {cluster.Endpoints}\n{await File.ReadAllTextAsync(authority.AuthorityFile)}");
-        var options = KvClientOptions.Parse(Patient.Settings($"CertFile={certificate};KeyFile={key}"));
+        var options = KvClientOptions.Parse(TestClients.Settings($"CertFile={certificate};KeyFile={key}"));
         new ConfigurationBuilder().AddInMemoryCollection([new("Profile", path)]).Build().Bind(options);
 
         using var kv = new KvClient(options);

@@ -140,7 +140,7 @@ public sealed class SecretLeakTests : IDisposable
     private async Task UseLibraryAsync()
     {
         using var log = new TestLog();
-        var connection = Patient.Settings($"Endpoints={_cluster.Endpoints}");
+        var connection = TestClients.Settings($"Endpoints={_cluster.Endpoints}");
         await using var kv = log.Connect(connection);
         await kv.PutSecretAsync("app/Library", Secret + " first");
         await kv.Transaction().PutSecret("app/Library", Secret + " second").CommitAsync();
@@ -181,7 +181,7 @@ public sealed class SecretLeakTests : IDisposable
 
     private async Task UseConsoleAsync()
     {
-        using var http = new HttpClient { BaseAddress = new(Url), Timeout = Eventually.Patience };
+        using var http = new HttpClient { BaseAddress = new(Url), Timeout = Eventually.TimeLimit };
         var key = JsonClient.Base64("app/Console");
         var order = new JsonObject
         {

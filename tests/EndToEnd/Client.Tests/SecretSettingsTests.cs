@@ -12,7 +12,7 @@ public sealed class SecretSettingsTests(SharedServer server) : IDisposable
     private readonly KvClient _kv = server.Client;
     private readonly SecretReadRelay _relay = new(server.Server.Endpoint);
 
-    private string Connection => Patient.Settings($"Endpoints={_relay.Url}");
+    private string Connection => TestClients.Settings($"Endpoints={_relay.Url}");
 
     public void Dispose() => _relay.Dispose();
 
@@ -63,7 +63,7 @@ public sealed class SecretSettingsTests(SharedServer server) : IDisposable
         var log = new TestLog();
         await RotateAsync("held/", 1);
         using var settings = (ConfigurationRoot)new ConfigurationBuilder()
-            .AddKv($"{Connection};Timeout=1", "held/", false, Eventually.Patience, Configure).Build();
+            .AddKv($"{Connection};Timeout=1", "held/", false, Eventually.TimeLimit, Configure).Build();
         log.Dispose();
         _relay.BeforeNextRead(() => log.WhenLoggedAsync("Cannot load the settings under held/"));
         ConcurrentQueue<(string? Login, string Log)> reloads = [];

@@ -117,7 +117,7 @@ public sealed class SettingsTests(SharedServer server) : IDisposable
 
         await _kv.PutAsync("traced/Color", "blue");
 
-        Assert.Null(await reloaded.Task.WaitAsync(Eventually.Patience));
+        Assert.Null(await reloaded.Task.WaitAsync(Eventually.TimeLimit));
     }
 
     [Fact]
@@ -132,7 +132,7 @@ public sealed class SettingsTests(SharedServer server) : IDisposable
         await _kv.PutAsync("late/Color", "blue");
         using var relay = FaultyRelay.To(server.Server.Endpoint);
         relay.IsCut = true;
-        var cut = Patient.Settings($"Endpoints={relay.Url}");
+        var cut = TestClients.Settings($"Endpoints={relay.Url}");
         using var log = new TestLog();
         using var settings = new ConfigurationManager();
         settings.AddKv(cut, "late/", optional: true, timeout, options => options.LoggerFactory = log);

@@ -161,7 +161,7 @@ public sealed class SharedLockTests(SharedServer server)
     public async Task An_owners_lock_expires_while_its_client_runs()
     {
         await _kv.LockForOwnerAsync("expiring", "run", TimeSpan.FromSeconds(5));
-        await using var next = await _kv.LockAsync("expiring").WaitAsync(Eventually.Patience);
+        await using var next = await _kv.LockAsync("expiring").WaitAsync(Eventually.TimeLimit);
         Assert.Null(Assert.Single((await _kv.GetLockAsync("expiring")).Holders).Owner);
     }
 
@@ -216,7 +216,7 @@ public sealed class SharedLockTests(SharedServer server)
             Assert.Equal((before.FencingToken, false), (after.FencingToken, after.LeaseId == before.LeaseId));
             Assert.False(waiting.IsCompleted);
             await releases[(at + 2) % 3](owner);
-            await waiting.WaitAsync(Eventually.Patience);
+            await waiting.WaitAsync(Eventually.TimeLimit);
         }
 
         Task<string> ShellAsync(string script) => Task.Run(async () =>

@@ -12,7 +12,7 @@ public sealed class SharedServer : ICollectionFixture<SharedServer>, IAsyncLifet
 
     public KvClient Client { get; private set; } = null!;
 
-    public string ConnectionString => Patient.Settings(Server.ConnectionString);
+    public string ConnectionString => TestClients.Settings(Server.ConnectionString);
 
     public async Task InitializeAsync()
     {

@@ -14,7 +14,7 @@ public sealed class TaskTests : IAsyncLifetime
     public async Task InitializeAsync()
     {
         await _cluster.StartAllAsync();
-        _kv = Patient.Client($"Endpoints={_cluster.Endpoints}");
+        _kv = TestClients.Client($"Endpoints={_cluster.Endpoints}");
     }
 
     public Task DisposeAsync()
@@ -37,7 +37,7 @@ public sealed class TaskTests : IAsyncLifetime
         Assert.Contains("2020-02-29T00:00:00Z, 1, failed", await TaskAsync("history", "payroll"));
         var output = await TaskAsync("history", "payroll", "--output");
         Assert.StartsWith("System.IO.IOException: no printer", output);
-        using var http = new HttpClient { Timeout = Eventually.Patience };
+        using var http = new HttpClient { Timeout = Eventually.TimeLimit };
         var metrics = await http.GetStringAsync(new Uri($"{_cluster.Nodes[0].ClientUrl}/metrics"));
         Assert.Contains("kv_tasks{state=\"failed\"} 1\n", metrics);
         Assert.Contains("kv_tasks{state=\"overdue\"} 0\n", metrics);

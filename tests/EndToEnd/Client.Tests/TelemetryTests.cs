@@ -33,7 +33,7 @@ public sealed class TelemetryTests(SharedServer server)
         using var relay = FaultyRelay.To(server.Server.Endpoint);
         var port = new Uri(relay.Url).Port;
         using var log = new TestLog();
-        using var kv = log.Connect(Patient.Settings($"Endpoints={relay.Url}"));
+        using var kv = log.Connect(TestClients.Settings($"Endpoints={relay.Url}"));
         using var parent = new Activity("test").Start();
         await kv.PutAsync("secret", "secret");
         await using var held = await kv.LockAsync("secret");

@@ -30,7 +30,7 @@ public sealed class UseLockTests(SharedServer server)
             {
                 await Task.Delay(Timeout.Infinite, stop);
             }
-        }).WaitAsync(Eventually.Patience));
+        }).WaitAsync(Eventually.TimeLimit));
 
     [Fact]
     public async Task A_cancellation_by_the_caller_is_not_a_loss()

@@ -44,7 +44,7 @@ public sealed class WebFactoryTests(SharedServer server)
     {
         await server.Client.PutAsync("moved/Color", "blue");
         using var relay = FaultyRelay.To(server.Server.Endpoint);
-        var builder = HostingTests.CreateBuilder(Patient.Settings($"Endpoints={relay.Url}"));
+        var builder = HostingTests.CreateBuilder(TestClients.Settings($"Endpoints={relay.Url}"));
         builder.AddKvConfiguration("kv", "moved/", configure: options => options.FailoverTimeout *= 2);
         Assert.Equal("blue", builder.Configuration["Color"]);
         relay.IsCut = true;

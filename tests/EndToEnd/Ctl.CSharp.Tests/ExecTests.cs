@@ -41,7 +41,7 @@ public sealed class ExecTests(TwoStores servers)
 
         process.Terminate();
 
-        await process.WaitForExitAsync().WaitAsync(Eventually.Patience);
+        await process.WaitForExitAsync().WaitAsync(Eventually.TimeLimit);
         // If the program inherited an ignored SIGPIPE, "yes" would report a broken pipe.
         Assert.Equal((7, ""), (process.ExitCode, await process.StandardError.ReadToEndAsync()));
     }

@@ -53,8 +53,8 @@ public sealed class LoginRenewalTests
             Endpoints = [cluster.Endpoints],
             User = "root",
             Password = "pw",
-            DialTimeout = Eventually.Patience,
-            CommandTimeout = Eventually.Patience,
+            DialTimeout = Eventually.TimeLimit,
+            CommandTimeout = Eventually.TimeLimit,
         });
         var lease = Convert.ToInt64((await ctl.RunAsync(Root, "lease", "grant", "600")).Split(' ')[1], 16);
 
@@ -78,7 +78,7 @@ public sealed class LoginRenewalTests
     private static async Task InvalidateTokensAsync(TestCluster cluster, string password = "pw")
     {
         var result = await InProcess.RunAsync(
-            $"{password}\n", [$"--endpoints={cluster.Endpoints}", .. EtcdCtl.Patience, Root, "user", "passwd", "root", "--interactive=false"]);
+            $"{password}\n", [$"--endpoints={cluster.Endpoints}", .. EtcdCtl.TimeoutFlags, Root, "user", "passwd", "root", "--interactive=false"]);
         Assert.True(result.ExitCode == 0, result.Error);
     }
 }

@@ -126,7 +126,7 @@ public sealed class ProfileTests(TwoStores servers) : IDisposable
         await cluster.StartAllAsync();
         var id = await SaveAsync(cluster.Endpoints, cluster.Endpoints);
         using var connection = new Connection(
-            new() { Endpoints = [cluster.Endpoints], Cluster = new(id), CommandTimeout = Eventually.Patience });
+            new() { Endpoints = [cluster.Endpoints], Cluster = new(id), CommandTimeout = Eventually.TimeLimit });
         await connection.ConnectAsync();
         string[] commands =
         [

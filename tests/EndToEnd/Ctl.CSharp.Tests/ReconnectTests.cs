@@ -20,7 +20,7 @@ public sealed class ReconnectTests
             Endpoints = [cluster.Endpoints],
             User = "root",
             Password = "pw",
-            CommandTimeout = Eventually.Patience,
+            CommandTimeout = Eventually.TimeLimit,
         });
         List<string?> tokens = [];
 

@@ -84,7 +84,7 @@ internal sealed class RunningCommand : IDisposable
     /// <summary>The errors exclude etcdctl's log lines, which are in JSON.</summary>
     private async Task<(int ExitCode, byte[] Output, string Error)> ExitAsync()
     {
-        await Task.WhenAll(_reading, _error, _process.WaitForExitAsync()).WaitAsync(2 * Eventually.Patience);
+        await Task.WhenAll(_reading, _error, _process.WaitForExitAsync()).WaitAsync(2 * Eventually.TimeLimit);
         return (_process.ExitCode, _output, string.Join('\n', (await _error).Split('\n').Where(line => !line.StartsWith('{'))));
     }
 

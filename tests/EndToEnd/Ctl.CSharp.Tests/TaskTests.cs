@@ -68,7 +68,7 @@ public sealed class TaskTests(TwoStores servers)
 
         process.Terminate();
 
-        await process.WaitForExitAsync().WaitAsync(Eventually.Patience);
+        await process.WaitForExitAsync().WaitAsync(Eventually.TimeLimit);
         Assert.Equal(5, process.ExitCode);
         Assert.StartsWith("stopped, interrupted", (await TaskAsync("list", "stopped")).Output);
     }

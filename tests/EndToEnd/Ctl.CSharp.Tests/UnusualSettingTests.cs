@@ -60,7 +60,7 @@ public sealed class UnusualSettingTests(TwoStores servers)
         Assert.Equal("Password: ", new string(prompt));
 
         await terminal.StandardInput.WriteAsync("pw\u0003");
-        await terminal.WaitForExitAsync().WaitAsync(Eventually.Patience);
+        await terminal.WaitForExitAsync().WaitAsync(Eventually.TimeLimit);
         Assert.Equal(5, terminal.ExitCode);
     }
 
@@ -185,7 +185,7 @@ public sealed class UnusualSettingTests(TwoStores servers)
         using (var stand = new System.Net.Sockets.TcpListener(System.Net.IPAddress.Loopback, new Uri(cluster.Endpoints).Port))
         {
             stand.Start();
-            (await stand.AcceptSocketAsync().WaitAsync(Eventually.Patience)).Dispose();
+            (await stand.AcceptSocketAsync().WaitAsync(Eventually.TimeLimit)).Dispose();
         }
 
         await cluster.StartAllAsync();

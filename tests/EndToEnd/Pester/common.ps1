@@ -83,7 +83,7 @@ function Get-SampledTime([switch] $KeepKey) {
 function New-ClosedPort { [Harness.Ports]::FreeOne() }
 
 # Returns the statement that gives another session long time limits.
-function Get-TimeLimitScript { ". '$PSScriptRoot/../../Support/Harness/patience.ps1'; " }
+function Get-TimeLimitScript { ". '$PSScriptRoot/../../Support/Harness/timeouts.ps1'; " }
 
 # Starts a script in another session of this process. That session has the module, but no default connection.
 function Start-SpecJob([scriptblock] $Script) {

@@ -9,7 +9,7 @@ internal sealed class ChangeClient(string url, string? authorityFile = null) : I
     private readonly HttpClient _http = new(TestCertificates.Trusting(authorityFile))
     {
         BaseAddress = new Uri(url),
-        Timeout = Eventually.Patience,
+        Timeout = Eventually.TimeLimit,
     };
 
     public static string KeyOf(string prefix, int number) => $"{prefix}{number:d6}";

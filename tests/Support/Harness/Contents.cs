@@ -49,7 +49,7 @@ internal sealed record Contents(
 
     private static async Task<IReadOnlyList<string>> EventsAsync(Client client, long from, long to)
     {
-        using var watch = client.Watch.Watch(deadline: DateTime.UtcNow + Eventually.Patience);
+        using var watch = client.Watch.Watch(deadline: DateTime.UtcNow + Eventually.TimeLimit);
         await watch.RequestStream.WriteAsync(new WatchRequest
         {
             CreateRequest = new WatchCreateRequest

@@ -136,7 +136,7 @@ internal sealed class DomainCluster(int count, params string[] flags) : IDisposa
             HttpClientHandler.DangerousAcceptAnyServerCertificateValidator,
     })
     {
-        Timeout = Eventually.Patience,
+        Timeout = Eventually.TimeLimit,
     };
 
     public void Dispose() => _cluster.Dispose();

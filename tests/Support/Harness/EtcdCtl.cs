@@ -10,7 +10,7 @@ internal static class EtcdCtl
 
     /// <summary>Default time limits for the connection, login and response of a command. etcdctl's own are too short for a busy
     /// machine.</summary>
-    public static readonly string[] Patience = ["--command-timeout=1m", "--dial-timeout=1m"];
+    public static readonly string[] TimeoutFlags = ["--command-timeout=1m", "--dial-timeout=1m"];
 
     /// <summary>Runs a command that must succeed, and returns its output.</summary>
     public static async Task<string> RunAsync(string endpoints, params string[] arguments)
@@ -34,7 +34,7 @@ internal static class EtcdCtl
         process.StandardInput.Close();
         var output = process.StandardOutput.ReadToEndAsync();
         var error = process.StandardError.ReadToEndAsync();
-        using var limit = new CancellationTokenSource(Eventually.Patience);
+        using var limit = new CancellationTokenSource(Eventually.TimeLimit);
         await process.WaitForExitAsync(limit.Token);
         return new CommandResult(process.ExitCode, await output, await error);
     }
@@ -42,7 +42,7 @@ internal static class EtcdCtl
     /// <summary>Reads the next line that a running command prints.</summary>
     public static async Task<string> LineAsync(Process process)
     {
-        using var limit = new CancellationTokenSource(Eventually.Patience);
+        using var limit = new CancellationTokenSource(Eventually.TimeLimit);
         return await process.StandardOutput.ReadLineAsync(limit.Token) ?? "(end)";
     }
 
@@ -56,7 +56,7 @@ internal static class EtcdCtl
             RedirectStandardError = true,
         };
         start.Environment["ETCDCTL_API"] = "3";
-        foreach (var argument in (string[])[$"--endpoints={endpoints}", .. Patience, .. arguments])
+        foreach (var argument in (string[])[$"--endpoints={endpoints}", .. TimeoutFlags, .. arguments])
         {
             start.ArgumentList.Add(argument);
         }

@@ -5,7 +5,7 @@ internal static class Eventually
 {
     /// <summary>The time limit for conditions. Only failing tests wait this long, so it far exceeds what a busy machine
     /// needs.</summary>
-    public static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
+    public static readonly TimeSpan TimeLimit = TimeSpan.FromMinutes(2);
 
     private static readonly TimeSpan PauseMin = TimeSpan.FromMilliseconds(10);
 
@@ -19,7 +19,7 @@ internal static class Eventually
     /// <exception cref="TimeoutException">The condition did not hold within the time limit.</exception>
     public static async Task Holds(Func<Task<bool>> condition, string what)
     {
-        using var deadline = new CancellationTokenSource(Patience);
+        using var deadline = new CancellationTokenSource(TimeLimit);
         for (var pause = PauseMin; !await condition(); pause = pause * 1.5 < PauseMax ? pause * 1.5 : PauseMax)
         {
             if (deadline.IsCancellationRequested)

@@ -55,7 +55,7 @@ internal sealed class JsonClient(string url, string? authorityFile = null) : IDi
     /// <summary>Reads the <c>result</c> from the next line of a stream.</summary>
     public static async Task<JsonObject> ResultAsync(StreamReader lines)
     {
-        using var limit = new CancellationTokenSource(Eventually.Patience);
+        using var limit = new CancellationTokenSource(Eventually.TimeLimit);
         var line = await lines.ReadLineAsync(limit.Token) ?? throw new EndOfStreamException();
         return JsonNode.Parse(line)!["result"]!.AsObject();
     }

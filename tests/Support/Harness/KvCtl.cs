@@ -7,7 +7,7 @@ namespace Harness;
 internal static class KvCtl
 {
     /// <summary>The program and its limits, for commands such as env that start it.</summary>
-    public static string[] Words => [Tools.KvCtl, .. EtcdCtl.Patience];
+    public static string[] Words => [Tools.KvCtl, .. EtcdCtl.TimeoutFlags];
 
     /// <summary>The same for a shell script.</summary>
     public static string InShell => string.Join(' ', Words.Select(word => $"'{word}'"));
@@ -36,7 +36,7 @@ internal static class KvCtl
     /// <summary>Adds the limits for another build of kvctl, or for etcdctl.</summary>
     public static string[] WithLimits(params string[] arguments) =>
     [
-        .. EtcdCtl.Patience.Where(
+        .. EtcdCtl.TimeoutFlags.Where(
             limit => !arguments.Any(argument => argument.Split('=')[0] == limit.Split('=')[0])),
         .. arguments,
     ];

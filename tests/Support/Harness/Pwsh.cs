@@ -4,8 +4,8 @@ namespace Harness;
 internal static class Pwsh
 {
     /// <summary>The statements that give a session long time limits.</summary>
-    public static string Patience { get; } =
-        File.ReadAllText(Path.Combine(DocsPage.Repository, "tests/Support/Harness/patience.ps1"));
+    public static string TimeoutScript { get; } =
+        File.ReadAllText(Path.Combine(DocsPage.Repository, "tests/Support/Harness/timeouts.ps1"));
 
     /// <summary>Returns the arguments for <c>dotnet</c> that run a script with the module. The script stops
     /// at its first error.</summary>
@@ -13,7 +13,7 @@ internal static class Pwsh
     [
         "pwsh", "-NoProfile", "-Command", $"""
             $ErrorActionPreference = 'Stop'
-            {Patience}
+            {TimeoutScript}
             Import-Module '{Path.Combine(Tools.Scripts, "../artifacts/Kv/Kv.psd1")}'
             {script}
             """,

@@ -86,7 +86,7 @@ internal sealed class ServerProcess : IDisposable
     public async Task WhenReadyAsync()
     {
         Task first = Task.WhenAny(_ready.Task, _process.WaitForExitAsync());
-        await first.WaitAsync(Eventually.Patience).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await first.WaitAsync(Eventually.TimeLimit).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (!_ready.Task.IsCompleted)
         {
             throw new InvalidOperationException($"the server is not ready:\n{Log}");
@@ -111,7 +111,7 @@ internal sealed class ServerProcess : IDisposable
     public async Task<int> WhenExitedAsync()
     {
         var exit = _process.WaitForExitAsync();
-        await exit.WaitAsync(Eventually.Patience).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await exit.WaitAsync(Eventually.TimeLimit).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return exit.IsCompleted
             ? _process.ExitCode
             : throw new InvalidOperationException($"the server does not exit:\n{Log}");

@@ -85,7 +85,7 @@ internal sealed class TestCluster : IDisposable
     public async Task WhenAppliedAsync()
     {
         // Unlike the status, the metrics need no login.
-        using var http = new HttpClient { Timeout = Eventually.Patience };
+        using var http = new HttpClient { Timeout = Eventually.TimeLimit };
         await Eventually.Holds(
             async () =>
             {

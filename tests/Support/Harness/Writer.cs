@@ -24,13 +24,13 @@ internal sealed class Writer : IAsyncDisposable
     /// <param name="clients">The number of clients.</param>
     /// <param name="valueBytes">The size of a value, which begins with its key.</param>
     /// <param name="transport">Creates the message handler of a client; null for the default.</param>
-    /// <param name="patience">How long a client waits for a write. The default of 2 s lets it leave a failed
+    /// <param name="timeLimit">How long a client waits for a write. The default of 2 s lets it leave a failed
     /// member soon, but a busy machine also exceeds that.</param>
     public Writer(
         IReadOnlyList<string> urls, string prefix, int clients = 4, int valueBytes = 0,
-        Func<HttpMessageHandler>? transport = null, TimeSpan? patience = null)
+        Func<HttpMessageHandler>? transport = null, TimeSpan? timeLimit = null)
     {
-        _patience = patience ?? TimeSpan.FromSeconds(2);
+        _patience = timeLimit ?? TimeSpan.FromSeconds(2);
         (_urls, _prefix, _valueBytes, _transport) = (urls, prefix, valueBytes, transport);
         AddClients(clients);
     }

@@ -10,6 +10,6 @@ internal sealed class NoClusters : IClusterSearch
     public Task<NodeOptions> DiscoverAsync(NodeOptions node, ILogger logger, CancellationToken token) => Task.FromResult(node);
 
     public Task<IReadOnlyList<RemoteCluster>> FindClustersAsync(
-        IEnumerable<Uri> urls, TimeSpan patience, Action<Uri, string> failed, CancellationToken token) =>
+        IEnumerable<Uri> urls, TimeSpan timeLimit, Action<Uri, string> failed, CancellationToken token) =>
         Task.FromResult<IReadOnlyList<RemoteCluster>>([]);
 }

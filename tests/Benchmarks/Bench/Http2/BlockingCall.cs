@@ -6,7 +6,7 @@ namespace Bench.Http2;
 /// the leader.</summary>
 internal sealed class BlockingCall : Call
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan TimeLimit = TimeSpan.FromSeconds(60);
 
     private byte[] _answer = [];
     private int? _status;
@@ -18,7 +18,7 @@ internal sealed class BlockingCall : Call
         var call = new BlockingCall();
         connection.Open(call, path);
         connection.Send(call, request, isLast: true);
-        poller.RunUntil(() => call._status is not null, Patience);
+        poller.RunUntil(() => call._status is not null, TimeLimit);
         return call._status == 0
             ? answers.ParseFrom(call._answer)
             : throw new IOException($"{path} failed with gRPC status {call._status}");

@@ -35,15 +35,15 @@ internal sealed partial class Poller : IDisposable
 
     /// <summary>Runs the connections until a condition holds.</summary>
     /// <exception cref="TimeoutException">The condition did not hold in time.</exception>
-    public void RunUntil(Func<bool> isDone, TimeSpan patience)
+    public void RunUntil(Func<bool> isDone, TimeSpan timeLimit)
     {
         var begun = Stopwatch.GetTimestamp();
         while (!isDone())
         {
             RunOnce(milliseconds: 1000);
-            if (Stopwatch.GetElapsedTime(begun) > patience)
+            if (Stopwatch.GetElapsedTime(begun) > timeLimit)
             {
-                throw new TimeoutException($"no response for {patience.TotalSeconds:F0} s");
+                throw new TimeoutException($"no response for {timeLimit.TotalSeconds:F0} s");
             }
         }
     }

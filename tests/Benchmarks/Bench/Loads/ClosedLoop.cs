@@ -7,7 +7,7 @@ namespace Bench.Loads;
 /// connection.</summary>
 internal sealed class ClosedLoop(Poller poller, Connection[] connections, int clientsEach, Requests requests)
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan TimeLimit = TimeSpan.FromSeconds(30);
 
     private int _active;
     private long _remaining;
@@ -28,7 +28,7 @@ internal sealed class ClosedLoop(Poller poller, Connection[] connections, int cl
             new Client(this, connections[i % connections.Length], i).Begin();
         }
 
-        poller.RunUntil(() => _active == 0, time + Patience);
+        poller.RunUntil(() => _active == 0, time + TimeLimit);
     }
 
     private sealed class Client(ClosedLoop loop, Connection connection, int number) : Call

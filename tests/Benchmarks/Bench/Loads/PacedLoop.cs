@@ -7,7 +7,7 @@ namespace Bench.Loads;
 /// during that time.</summary>
 internal sealed class PacedLoop(Poller poller, Connection[] connections, Requests requests, int rate)
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan TimeLimit = TimeSpan.FromSeconds(60);
 
     private readonly Stack<PacedCall> _idle = new();
     private int _active;
@@ -31,7 +31,7 @@ internal sealed class PacedLoop(Poller poller, Connection[] connections, Request
             poller.RunOnce(milliseconds: 1);
         }
 
-        poller.RunUntil(() => _active == 0, Patience);
+        poller.RunUntil(() => _active == 0, TimeLimit);
     }
 
     private Connection Next(int number) => connections[number % connections.Length];

@@ -12,7 +12,7 @@ internal sealed class Failover(Cluster cluster) : Experiment
 {
     private const int TryMilliseconds = 10;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan TimeLimit = TimeSpan.FromSeconds(60);
 
     public override Outcome Run(TimeSpan time)
     {
@@ -26,7 +26,7 @@ internal sealed class Failover(Cluster cluster) : Experiment
         var attempts = new List<Attempt>();
         while (!attempts.Exists(attempt => attempt.IsAcknowledged))
         {
-            if (Stopwatch.GetElapsedTime(killed) > Patience)
+            if (Stopwatch.GetElapsedTime(killed) > TimeLimit)
             {
                 throw new TimeoutException("no write succeeded after the leader was killed");
             }

@@ -15,7 +15,7 @@ internal sealed class FirstCalls : Experiment
     private const int LaterCalls = 10;
 
     private static readonly TimeSpan Quiet = TimeSpan.FromMilliseconds(50);
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan TimeLimit = TimeSpan.FromSeconds(60);
 
     private static readonly PutRequest Put = new() { Key = Text.Key('f', 0), Value = Text.Value(0) };
 
@@ -62,7 +62,7 @@ internal sealed class FirstCalls : Experiment
         var begun = Stopwatch.GetTimestamp();
         connection.Open(call, path);
         connection.Send(call, request, isLast: path != Paths.Watch);
-        poller.RunUntil(() => call.HasCome, Patience);
+        poller.RunUntil(() => call.HasCome, TimeLimit);
         return Stopwatch.GetElapsedTime(begun).TotalMilliseconds;
     }
 

@@ -20,7 +20,7 @@ internal sealed class KubernetesMix : Experiment
     private const int UpdatesPerList = 2_000;
     private const int UpdatesPerCompaction = 10_000;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan TimeLimit = TimeSpan.FromSeconds(60);
 
     private readonly Cluster _cluster;
     private readonly Poller _poller = new();
@@ -45,7 +45,7 @@ internal sealed class KubernetesMix : Experiment
             connection.Send(watcher, new WatchRequest { CreateRequest = create }, isLast: false);
         }
 
-        _poller.RunUntil(() => _watching == cluster.Members.Count, Patience);
+        _poller.RunUntil(() => _watching == cluster.Members.Count, TimeLimit);
         _clients = [.. Enumerable.Range(0, Clients).Select(i => new Client(this, _poller.Connect(cluster.Members[i % cluster.Members.Count].Client), i))];
         // Creates the objects and warms the servers up.
         for (var i = 0; i < 4 || _revisions.Contains(0); i++)
@@ -63,7 +63,7 @@ internal sealed class KubernetesMix : Experiment
             (_samples, _active) = (samples, Clients);
             _end = Stopwatch.GetTimestamp() + (long)(time.TotalSeconds * Stopwatch.Frequency);
             Array.ForEach(_clients, client => client.Update());
-            _poller.RunUntil(() => _active == 0, time + Patience);
+            _poller.RunUntil(() => _active == 0, time + TimeLimit);
         });
         // Snapshots are rare, so count the bytes of all runs so far.
         var written = (_cluster.WrittenBytes - _whenWarm.Bytes) / 1e3 / (_updates - _whenWarm.Updates);

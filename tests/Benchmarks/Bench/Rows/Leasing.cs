@@ -11,7 +11,7 @@ namespace Bench.Rows;
 /// second, renewals per second, and the p99 of a renewal.</summary>
 internal sealed class Leasing(Cluster cluster, int leases, int connections, int streamsEach) : Experiment
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan TimeLimit = TimeSpan.FromSeconds(60);
 
     private readonly Poller _poller = new();
     private Connection[]? _connections;
@@ -21,16 +21,16 @@ internal sealed class Leasing(Cluster cluster, int leases, int connections, int 
         _connections ??= [.. Enumerable.Range(0, connections).Select(_ => _poller.Connect(cluster.Members[0].Client))];
         var grants = new Grants();
         var granting = Loads.Run.Of(cluster, samples =>
-            new ClosedLoop(_poller, _connections, streamsEach, grants).Run(samples, Patience, leases));
+            new ClosedLoop(_poller, _connections, streamsEach, grants).Run(samples, TimeLimit, leases));
         var holders = Enumerable.Range(0, connections * streamsEach)
             .Select(i => new Holder(_connections[i % connections], grants.Ids.Where((_, n) => n % (connections * streamsEach) == i).ToArray()))
             .ToArray();
         var renewing = Loads.Run.Of(cluster, samples =>
         {
             Array.ForEach(holders, holder => holder.Begin(samples, time));
-            _poller.RunUntil(() => holders.All(holder => holder.HasEnded), time + Patience);
+            _poller.RunUntil(() => holders.All(holder => holder.HasEnded), time + TimeLimit);
         });
-        new ClosedLoop(_poller, _connections, streamsEach, new Revokes(grants.Ids)).Run(new Samples(), Patience, leases);
+        new ClosedLoop(_poller, _connections, streamsEach, new Revokes(grants.Ids)).Run(new Samples(), TimeLimit, leases);
         return new Outcome([granting.PerSecond, renewing.PerSecond, renewing.P99], renewing);
     }
 

@@ -14,7 +14,7 @@ internal sealed class Locking : Experiment
     private const int Clients = 20;
     private const int LeaseSeconds = 3_600;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan TimeLimit = TimeSpan.FromSeconds(60);
 
     private readonly Cluster _cluster;
     private readonly Poller _poller = new();
@@ -50,7 +50,7 @@ internal sealed class Locking : Experiment
             _end = Stopwatch.GetTimestamp() + (long)(time.TotalSeconds * Stopwatch.Frequency);
             _active = _clients.Length;
             Array.ForEach(_clients, Compete);
-            _poller.RunUntil(() => _active == 0, time + Patience);
+            _poller.RunUntil(() => _active == 0, time + TimeLimit);
         });
         VerifyExclusion();
         return new Outcome([run.PerSecond, run.CpuMicroseconds], run);

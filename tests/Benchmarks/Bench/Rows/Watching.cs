@@ -15,7 +15,7 @@ internal sealed class Watching : Experiment
     private const int PutConnections = 10;
     private const char Family = 'w';
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan TimeLimit = TimeSpan.FromSeconds(60);
 
     private readonly Cluster _cluster;
     private readonly int _keys;
@@ -50,7 +50,7 @@ internal sealed class Watching : Experiment
             }
         }
 
-        _poller.RunUntil(() => _created == watchers, Patience);
+        _poller.RunUntil(() => _created == watchers, TimeLimit);
         var connections = Enumerable.Range(0, PutConnections).Select(Connect).ToArray();
         _puts = [.. Enumerable.Range(0, putsAtOnce).Select(i => new Put(this, connections[i % PutConnections], i))];
     }
@@ -67,7 +67,7 @@ internal sealed class Watching : Experiment
                 put.Begin();
             }
 
-            _poller.RunUntil(() => _active == 0, time + Patience);
+            _poller.RunUntil(() => _active == 0, time + TimeLimit);
         });
         return new Outcome([run.PerSecond, run.P50, run.P99, run.CpuMicroseconds], run);
     }

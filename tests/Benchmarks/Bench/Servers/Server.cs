@@ -12,7 +12,7 @@ namespace Bench.Servers;
 /// <summary>A measured server process with its resource usage.</summary>
 internal sealed partial class Server(Node node, IPEndPoint client) : IDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(120);
+    private static readonly TimeSpan TimeLimit = TimeSpan.FromSeconds(120);
 
     public ServerProcess Process => node.Process!;
 
@@ -79,7 +79,7 @@ internal sealed partial class Server(Node node, IPEndPoint client) : IDisposable
     /// <summary>Waits until the server responds to a linearizable read.</summary>
     public void WaitUntilReady()
     {
-        var deadline = DateTime.UtcNow + Patience;
+        var deadline = DateTime.UtcNow + TimeLimit;
         while (true)
         {
             try

@@ -42,7 +42,7 @@ public abstract class FaultyCluster(bool isEtcd, bool isCompany = false) : IAsyn
         await Task.WhenAll(Members.Select(StartAsync));
         await RunAsync("user", "add", "root:pw");
         await RunAsync("auth", "enable");
-        Admin = Patient.Client($"{_direct.ConnectionString};FailoverTimeout=1;LockTimeToLive=15");
+        Admin = TestClients.Client($"{_direct.ConnectionString};FailoverTimeout=1;LockTimeToLive=15");
     }
 
     public Task DisposeAsync()
@@ -116,7 +116,7 @@ public abstract class FaultyCluster(bool isEtcd, bool isCompany = false) : IAsyn
             await abandoned.LockAsync("canary");
         }
 
-        await using var next = await Admin.TryLockAsync("canary", Eventually.Patience);
+        await using var next = await Admin.TryLockAsync("canary", Eventually.TimeLimit);
         Assert.NotNull(next);
     }
 

@@ -29,7 +29,7 @@ public sealed class FullDiskTests : IDisposable
         using var direct = Connect(new([full.ClientUrl]));
         using var clients = Connect(access);
         using var shell = ModuleDriver.Connect(access with { Urls = [other.ClientUrl] });
-        using var admin = Patient.Client((access with { Urls = [other.ClientUrl] }).ConnectionString);
+        using var admin = TestClients.Client((access with { Urls = [other.ClientUrl] }).ConnectionString);
         var status = JsonNode.Parse(await KvCtl.RunAsync([.. Flags(full), "endpoint", "status", "-w=json"]))!;
         var id = (ulong)status[0]!["Status"]!["header"]!["member_id"]!;
         await KvCtl.RunAsync([.. access.Flags, "move-leader", $"{id:x}"]);

@@ -28,7 +28,7 @@ internal sealed class KvctlDriver(Access access) : Driver("kvctl")
     {
         // cat returns each line for as long as it runs.
         await Record.ExceptionAsync(() => _holder!.StandardInput.WriteLineAsync("running"));
-        if (await _holder!.StandardOutput.ReadLineAsync().WaitAsync(Eventually.Patience) == "running")
+        if (await _holder!.StandardOutput.ReadLineAsync().WaitAsync(Eventually.TimeLimit) == "running")
         {
             return true;
         }

@@ -21,7 +21,7 @@ public abstract class LossTests(FaultyCluster cluster) : IAsyncLifetime
         cluster.CutOff(leader);
         await clients.EachAsync(async client =>
         {
-            await using var rival = await cluster.Admin.TryLockAsync($"minority-{client.Name}", Eventually.Patience);
+            await using var rival = await cluster.Admin.TryLockAsync($"minority-{client.Name}", Eventually.TimeLimit);
             Assert.NotNull(rival);
             Assert.False(await client.IsHeldAsync(), $"{client.Name} still claims the lock");
         });
@@ -78,7 +78,7 @@ public abstract class LossTests(FaultyCluster cluster) : IAsyncLifetime
         Assert.Equal(["compacted/old"], view.Current.Entries.Keys);
         relay.IsCut = false;
 
-        await clients.EachAsync(async client => Assert.Contains("compacted", await client.Watching.WaitAsync(Eventually.Patience)));
+        await clients.EachAsync(async client => Assert.Contains("compacted", await client.Watching.WaitAsync(Eventually.TimeLimit)));
         await Eventually.Holds(() => view.Current.Entries.Keys.SequenceEqual(["compacted/new"]), "the view reloads");
     }
 
@@ -96,7 +96,7 @@ public abstract class LossTests(FaultyCluster cluster) : IAsyncLifetime
         await cluster.RestoreAsync();
         await cluster.CreateAsync("restored/new");
 
-        await clients.EachAsync(async client => Assert.Contains("restored or replaced", await client.Watching.WaitAsync(Eventually.Patience)));
+        await clients.EachAsync(async client => Assert.Contains("restored or replaced", await client.Watching.WaitAsync(Eventually.TimeLimit)));
         await clients.EachAsync(client => client.WhenLostAsync());
         await Eventually.Holds(() => view.Current.Entries.Keys.SequenceEqual(["restored/new"]), "the view reloads");
     }

@@ -61,7 +61,7 @@ public abstract class MajorityTests(FaultyCluster cluster) : IAsyncLifetime
     {
         var leader = await cluster.LeaderAsync();
         var urls = cluster.Members.OrderBy(member => member != leader).Select(member => member.ClientUrl);
-        using var kv = Patient.Client(
+        using var kv = TestClients.Client(
             $"{cluster.ConnectionString};Endpoints={string.Join(',', urls)};FailoverTimeout=1");
         var (two, hour) = (new KvLockOptions { MaxHolders = 2 }, TimeSpan.FromHours(1));
         await kv.LockForOwnerAsync("places", "a", hour, two);
@@ -73,10 +73,10 @@ public abstract class MajorityTests(FaultyCluster cluster) : IAsyncLifetime
 
         leader.Kill();
         await kv.UnlockAsync("places", "a");
-        await using var held = await first.WaitAsync(Eventually.Patience);
+        await using var held = await first.WaitAsync(Eventually.TimeLimit);
         Assert.False(second.IsCompleted);
         await kv.UnlockAsync("places", "b");
-        Assert.Equal(places, [held.FencingToken, (await second.WaitAsync(Eventually.Patience)).FencingToken]);
+        Assert.Equal(places, [held.FencingToken, (await second.WaitAsync(Eventually.TimeLimit)).FencingToken]);
 
         async Task<List<long>> WaitersAsync(int count)
         {
@@ -92,7 +92,7 @@ public abstract class MajorityTests(FaultyCluster cluster) : IAsyncLifetime
     {
         var leader = await cluster.LeaderAsync();
         var urls = cluster.Members.OrderBy(member => member != leader).Select(member => member.ClientUrl);
-        using var kv = Patient.Client($"{cluster.ConnectionString};Endpoints={string.Join(',', urls)}");
+        using var kv = TestClients.Client($"{cluster.ConnectionString};Endpoints={string.Join(',', urls)}");
         using var stop = new CancellationTokenSource();
         await using var held = await kv.CampaignAsync("billing", "me");
         leader.Process!.Pause();

@@ -13,7 +13,7 @@ public sealed class NetworkTests
     public async Task Pages_shrink_to_fit_a_slow_link()
     {
         using var cluster = await TestCluster.StartAsync(1);
-        using var near = Patient.Client($"Endpoints={cluster.Endpoints}");
+        using var near = TestClients.Client($"Endpoints={cluster.Endpoints}");
         await Task.WhenAll(Enumerable.Range(0, 70).Select(i => near.PutAsync($"large/{i}", new byte[200_000])));
         using var relay = FaultyRelay.To(cluster.Endpoints);
         relay.BytesPerSecond = 2_000_000;
@@ -37,7 +37,7 @@ public sealed class NetworkTests
         using var proxy = ServerProcess.Start(
             Tools.Etcd, ["grpc-proxy", "start", $"--endpoints={cluster.Endpoints}", $"--listen-addr={address}", $"--advertise-client-url={address}"]);
         using var log = new TestLog();
-        using var kv = log.Connect(Patient.Settings($"Endpoints={address}"));
+        using var kv = log.Connect(TestClients.Settings($"Endpoints={address}"));
         await kv.PutAsync("idle/a", "");
         await using var view = await kv.OpenViewAsync("idle/");
         using var blocked = new BlockedDriver(new([address]));
@@ -61,7 +61,7 @@ public sealed class NetworkTests
         using var proxy = ServerProcess.Start(
             Tools.Etcd,
             ["grpc-proxy", "start", $"--endpoints={cluster.Endpoints}", $"--listen-addr={address}"]);
-        using var kv = Patient.Client($"Endpoints={address}");
+        using var kv = TestClients.Client($"Endpoints={address}");
         await kv.PutAsync("app/a", "1");
         var before = (await kv.GetAsync("app/a"))!.ModRevision;
 

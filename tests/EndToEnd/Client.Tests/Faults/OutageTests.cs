@@ -25,8 +25,8 @@ public sealed class OutageTests(SharedServer server) : IDisposable
         await WhenQueuedAsync("limit", 2);
         _relay.IsCut = true;
         await stop.CancelAsync();
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => waiting.WaitAsync(Eventually.Patience));
-        await Assert.ThrowsAsync<KvUnavailableException>(() => kv.TryLockAsync("limit", TimeSpan.FromSeconds(1)).WaitAsync(Eventually.Patience));
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => waiting.WaitAsync(Eventually.TimeLimit));
+        await Assert.ThrowsAsync<KvUnavailableException>(() => kv.TryLockAsync("limit", TimeSpan.FromSeconds(1)).WaitAsync(Eventually.TimeLimit));
         Recover();
         await WhenQueuedAsync("limit", 1);
     }
@@ -36,7 +36,7 @@ public sealed class OutageTests(SharedServer server) : IDisposable
     {
         using var kv = Connect(timeout: 1);
         _relay.IsCut = true;
-        var waiting = kv.TryLockAsync("across", Eventually.Patience);
+        var waiting = kv.TryLockAsync("across", Eventually.TimeLimit);
         await _log.WhenLoggedAsync("Cannot join the queue");
         Recover();
         var held = await waiting;
@@ -69,7 +69,7 @@ public sealed class OutageTests(SharedServer server) : IDisposable
         var (held, disposal) = (await kv.LockAsync("callback"), new TaskCompletionSource<bool>());
         held.Lost.Register(() => disposal.SetResult(held.DisposeAsync().AsTask().IsCompletedSuccessfully));
         await _admin.DeleteAsync(held.Key);
-        Assert.True(await disposal.Task.WaitAsync(Eventually.Patience));
+        Assert.True(await disposal.Task.WaitAsync(Eventually.TimeLimit));
     }
 
     [Fact]
@@ -91,7 +91,7 @@ public sealed class OutageTests(SharedServer server) : IDisposable
     [Fact]
     public async Task A_short_timeout_gets_a_free_lock_over_a_slow_link()
     {
-        using var kv = Patient.Client($"Endpoints={_relay.Url};FailoverTimeout=5");
+        using var kv = TestClients.Client($"Endpoints={_relay.Url};FailoverTimeout=5");
         _relay.Latency = 1000;
         Assert.NotNull(await kv.TryLockAsync("far", TimeSpan.FromSeconds(1)));
     }

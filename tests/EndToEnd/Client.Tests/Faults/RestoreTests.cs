@@ -81,7 +81,7 @@ public sealed class RestoreTests : IAsyncLifetime
         await WhenAllHaveAsync(Saved);
         await watchers.EachAsync(async watcher => Assert.Matches(
             "(?i)the cluster was restored or replaced, .* read the keys again, and start a new watch",
-            await watcher.Watching.WaitAsync(Eventually.Patience)));
+            await watcher.Watching.WaitAsync(Eventually.TimeLimit)));
         Assert.Contains(_shell.Streams.Warning, warning => warning.Message.Contains("restored or replaced"));
         await _log.WhenLoggedAsync("was restored or replaced");
 
@@ -147,7 +147,7 @@ public sealed class RestoreTests : IAsyncLifetime
         await RunAsync(Member, "put", $"job/{lease}", "renamed", $"--lease={lease}");
 
         var access = new Access([_relay.Url]);
-        var client = Own(Patient.Client($"{access.ConnectionString};FailoverTimeout=5"));
+        var client = Own(TestClients.Client($"{access.ConnectionString};FailoverTimeout=5"));
         ConcurrentQueue<string> leaders = [];
         _ = Task.Run(async () =>
         {
@@ -172,19 +172,19 @@ public sealed class RestoreTests : IAsyncLifetime
         await Eventually.Holds(() => leaders.Count == 3, "the observers have read the keys");
 
         await RestoreAsync(hasNewId: true, 1_000_000_000, 0);
-        Assert.Equal("yes", await ready.WaitAsync(Eventually.Patience));
-        await observing.WaitAsync(Eventually.Patience);
+        Assert.Equal("yes", await ready.WaitAsync(Eventually.TimeLimit));
+        await observing.WaitAsync(Eventually.TimeLimit);
         await Eventually.Holds(() => leaders.Contains("library first"), "the library sees the holder");
         Assert.Contains("module first", leaders);
-        var ended = await kvctl.WaitAsync(Eventually.Patience);
+        var ended = await kvctl.WaitAsync(Eventually.TimeLimit);
         Assert.Equal((1, ""), (ended.ExitCode, ended.Output));
         Assert.Contains("session expired", ended.Error);
         await WhenQueuedAsync(3);
         Assert.False(library.IsCompleted || module.IsCompleted);
 
         await RunAsync(Member, "lease", "revoke", lease);
-        await (await library.WaitAsync(Eventually.Patience)).DisposeAsync();
-        Assert.Equal("held", await module.WaitAsync(Eventually.Patience));
+        await (await library.WaitAsync(Eventually.TimeLimit)).DisposeAsync();
+        Assert.Equal("held", await module.WaitAsync(Eventually.TimeLimit));
 
         Task WhenQueuedAsync(int count) => Eventually.Holds(
             async () => (await RunAsync(Member, "get", "job/", "--prefix", "--keys-only"))
@@ -197,7 +197,7 @@ public sealed class RestoreTests : IAsyncLifetime
 
     private static async Task PutAsync(Server member, params string[] pairs)
     {
-        using var client = Patient.Client(new Access([member.ClientUrl]).ConnectionString);
+        using var client = TestClients.Client(new Access([member.ClientUrl]).ConnectionString);
         foreach (var pair in pairs.Select(pair => pair.Split('=')))
         {
             await client.PutAsync(pair[0], pair[1]);
@@ -219,7 +219,7 @@ public sealed class RestoreTests : IAsyncLifetime
     {
         var connectionString = $"{access.ConnectionString};Timeout=20";
         _settings = Own((ConfigurationRoot)new ConfigurationBuilder()
-            .AddKv(connectionString, "app/", startupTimeout: Eventually.Patience).Build());
+            .AddKv(connectionString, "app/", startupTimeout: Eventually.TimeLimit).Build());
         _view = await Own(_log.Connect(connectionString)).OpenViewAsync("app/");
         _shell = Own(ModuleDriver.Connect(access, waits: false));
         _shell.Runspace.SessionStateProxy.SetVariable("keys", _shellKeys);

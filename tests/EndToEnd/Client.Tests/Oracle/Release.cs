@@ -87,7 +87,7 @@ internal sealed class Release : IDisposable
     private async Task<Outcome> CallHostAsync(string folder, string? code)
     {
         await _host.StandardInput.WriteLineAsync(JsonSerializer.Serialize(new { folder, code }));
-        var response = await _host.StandardOutput.ReadLineAsync().WaitAsync(Eventually.Patience)
+        var response = await _host.StandardOutput.ReadLineAsync().WaitAsync(Eventually.TimeLimit)
             ?? throw new InvalidOperationException($"PowerShell has exited: {await _hostErrors}");
         return JsonSerializer.Deserialize<Outcome>(response)!;
     }

@@ -2,7 +2,7 @@
 # and is answered by one line of the output.
 param([Parameter(Mandatory)] [string] $Module)
 $ErrorActionPreference, $ProgressPreference = 'Stop', 'SilentlyContinue'
-$setup = ". '$PSScriptRoot/../../../Support/Harness/patience.ps1'; Import-Module '$Module'"
+$setup = ". '$PSScriptRoot/../../../Support/Harness/timeouts.ps1'; Import-Module '$Module'"
 Invoke-Expression $setup
 $null = Connect-KvCluster
 

@@ -13,7 +13,7 @@ internal sealed record ConsoleRow(string Text, Effect Effect, Func<Scene, object
 
     public override async Task<Reply> RunAsync(RuleCluster cluster, Scene scene, Trial trial)
     {
-        using var http = new HttpClient { BaseAddress = new(cluster.Url), Timeout = Eventually.Patience };
+        using var http = new HttpClient { BaseAddress = new(cluster.Url), Timeout = Eventually.TimeLimit };
         var login = await PostAsync(
             "/v3/auth/authenticate", new() { ["name"] = trial.User, ["password"] = RuleCluster.Password });
         http.DefaultRequestHeaders.TryAddWithoutValidation("Authorization", (string)login["token"]!);

@@ -41,7 +41,7 @@ public sealed class RuleCluster : IAsyncLifetime
             $"--endpoints={Url}", "task", "run", "model", "--schedule=@daily", "--now", "--",
             Tools.KvCtl, "version");
         await AddUsersAsync();
-        Admin = Patient.Client($"Endpoints={Url};User=root;Password={Password}");
+        Admin = TestClients.Client($"Endpoints={Url};User=root;Password={Password}");
         _taskRecord = (await Admin.GetAsync("kv-tasks/model/record"))!.Value;
     }
 
@@ -56,7 +56,7 @@ public sealed class RuleCluster : IAsyncLifetime
 
     internal KvClient ClientOf(string surface, string user) => _clients.GetOrAdd(
         (surface, user),
-        _ => Patient.Client($"Endpoints={RelayOf(surface).Url};User={user};Password={Password}"));
+        _ => TestClients.Client($"Endpoints={RelayOf(surface).Url};User={user};Password={Password}"));
 
     internal ScriptHost HostOf(string surface) => _hosts.GetOrAdd(surface, _ => new(RelayOf(surface).Url));
 

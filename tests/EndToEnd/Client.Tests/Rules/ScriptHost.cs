@@ -16,7 +16,7 @@ internal sealed class ScriptHost(string url) : IDisposable
     {
         var request = new { User = user, Script = script, Variables = variables };
         await _process.StandardInput.WriteLineAsync(JsonSerializer.Serialize(request));
-        var line = await _process.StandardOutput.ReadLineAsync().WaitAsync(Eventually.Patience)
+        var line = await _process.StandardOutput.ReadLineAsync().WaitAsync(Eventually.TimeLimit)
             ?? throw new InvalidOperationException(await _process.StandardError.ReadToEndAsync());
         return JsonSerializer.Deserialize<Reply>(line)!;
     }

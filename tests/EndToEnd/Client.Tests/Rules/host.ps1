@@ -2,7 +2,7 @@
 param([string] $Module, [string] $Url, [string] $Password)
 
 $ErrorActionPreference = 'Stop'
-$patience = Join-Path $PSScriptRoot '../../../Support/Harness/patience.ps1'
+$patience = Join-Path $PSScriptRoot '../../../Support/Harness/timeouts.ps1'
 $sessions = @{}
 
 # The session keeps the default preferences, which rule 2 is about.

@@ -42,7 +42,7 @@ internal abstract class Contender : IDisposable
                 "pwsh", "-NoProfile", "-Command", $"""
                     $ErrorActionPreference, $WarningPreference = 'Stop', 'SilentlyContinue'
                     $ProgressPreference = 'SilentlyContinue'
-                    {Pwsh.Patience}
+                    {Pwsh.TimeoutScript}
                     Import-Module '{module}'
                     $null = Connect-KvCluster {endpoints}
                     {script}
@@ -62,7 +62,7 @@ internal abstract class Contender : IDisposable
         {
             // A client that has lost its lock may have exited.
             await Record.ExceptionAsync(() => process.StandardInput.WriteLineAsync());
-            await process.WaitForExitAsync().WaitAsync(Eventually.Patience);
+            await process.WaitForExitAsync().WaitAsync(Eventually.TimeLimit);
         }
 
         public override void Dispose()
@@ -80,7 +80,7 @@ internal abstract class Contender : IDisposable
 
         public Library(string endpoints, string name, int limit, int seconds)
         {
-            _client = Patient.Client($"Endpoints={endpoints};FailoverTimeout=2;LockTimeToLive={seconds}");
+            _client = TestClients.Client($"Endpoints={endpoints};FailoverTimeout=2;LockTimeToLive={seconds}");
             Held = AcquireAsync();
 
             async Task<string?> AcquireAsync() =>

@@ -24,7 +24,7 @@ public sealed class LockHistoryTests(ITestOutputHelper output) : IAsyncLifetime
     public async Task InitializeAsync()
     {
         await _cluster.StartAllAsync();
-        _admin = Patient.Client($"Endpoints={_cluster.Endpoints};FailoverTimeout=2");
+        _admin = TestClients.Client($"Endpoints={_cluster.Endpoints};FailoverTimeout=2");
     }
 
     public Task DisposeAsync()

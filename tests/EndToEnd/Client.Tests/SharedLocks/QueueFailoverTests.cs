@@ -14,7 +14,7 @@ public sealed class QueueFailoverTests
         using var cluster = await TestCluster.StartAsync(3, Elections.AsShipped);
         var leader = await cluster.LeaderAsync();
         var others = string.Join(',', cluster.Nodes.Except([leader]).Select(node => node.ClientUrl));
-        using var admin = Patient.Client($"Endpoints={others};FailoverTimeout=2");
+        using var admin = TestClients.Client($"Endpoints={others};FailoverTimeout=2");
         List<Contender> queue = [];
         try
         {
@@ -32,10 +32,10 @@ public sealed class QueueFailoverTests
 
             for (var at = 0; at < clients.Length; at++)
             {
-                await queue[at].Held.WaitAsync(Eventually.Patience);
+                await queue[at].Held.WaitAsync(Eventually.TimeLimit);
                 Assert.DoesNotContain(queue[(at + limit)..], waiter => waiter.Held.IsCompleted);
                 await queue[at].ReleaseAsync();
-                Assert.Equal(places[at].Key, await queue[at + limit].Held.WaitAsync(Eventually.Patience));
+                Assert.Equal(places[at].Key, await queue[at + limit].Held.WaitAsync(Eventually.TimeLimit));
                 Assert.Equal(places[at].FencingToken, (await admin.GetAsync(places[at].Key))!.CreateRevision);
             }
         }

@@ -23,7 +23,7 @@ internal static partial class InProcess
             StandardStreams.OpenInput = () => new MemoryStream(Encoding.UTF8.GetBytes(input));
             System.Console.SetError(error);
             StandardStreams.OpenOutput = () => output;
-            var code = await Application.RunAsync(arguments).WaitAsync(Eventually.Patience);
+            var code = await Application.RunAsync(arguments).WaitAsync(Eventually.TimeLimit);
             return (code, output.ToArray(), SlowServer().Replace(error.ToString(), ""));
         }
         finally

@@ -218,7 +218,7 @@ public sealed partial class ScenarioComparisonTests(Servers servers) : IClassFix
     }
 
     private static RunningCommand Start(string program, string url, string line) =>
-        new([program, $"--endpoints={url}", .. EtcdCtl.Patience, .. line.Split(' ')]);
+        new([program, $"--endpoints={url}", .. EtcdCtl.TimeoutFlags, .. line.Split(' ')]);
 
     private static async Task<string> RunAsync(string program, string url, string line)
     {

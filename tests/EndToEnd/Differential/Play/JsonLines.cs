@@ -5,7 +5,7 @@ namespace Differential.Play;
 /// <summary>A running JSON watch.</summary>
 internal sealed class JsonLines(string side, HttpResponseMessage response, Stream body) : IDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan TimeLimit = TimeSpan.FromMinutes(2);
 
     private readonly StreamReader _lines = new(body);
 
@@ -13,7 +13,7 @@ internal sealed class JsonLines(string side, HttpResponseMessage response, Strea
     /// <exception cref="DifferenceException">There is no other line.</exception>
     public async Task<Answer> NextAsync()
     {
-        using var limit = new CancellationTokenSource(Patience);
+        using var limit = new CancellationTokenSource(TimeLimit);
         try
         {
             var line = await _lines.ReadLineAsync(limit.Token)

@@ -11,13 +11,13 @@ namespace Differential.Play;
 
 internal sealed class Side(string name, string clientUrl, string peerUrl) : IDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan TimeLimit = TimeSpan.FromMinutes(2);
     private static readonly Marshaller<byte[]> Raw = Marshallers.Create<byte[]>(bytes => bytes, bytes => bytes);
 
     private readonly GrpcChannel _channel = GrpcChannel.ForAddress(
         clientUrl, new GrpcChannelOptions { MaxReceiveMessageSize = null, MaxSendMessageSize = null });
 
-    private readonly HttpClient _http = new() { BaseAddress = new Uri(clientUrl), Timeout = Patience };
+    private readonly HttpClient _http = new() { BaseAddress = new Uri(clientUrl), Timeout = TimeLimit };
     private readonly Dictionary<int, WatchSession> _streams = [];
     private readonly Dictionary<string, string> _tokens = [];
 
@@ -68,7 +68,7 @@ internal sealed class Side(string name, string clientUrl, string peerUrl) : IDis
         var method = new Method<byte[], byte[]>(MethodType.Unary, $"etcdserverpb.{rpc.Service}", rpc.Name, Raw, Raw);
         try
         {
-            var options = new CallOptions(MetadataOf(caller), DateTime.UtcNow + Patience);
+            var options = new CallOptions(MetadataOf(caller), DateTime.UtcNow + TimeLimit);
             using var call = _channel.CreateCallInvoker().AsyncUnaryCall(method, null, options, request.ToByteArray());
             return new Answer(0, "", rpc.Responses.ParseFrom(await call), "");
         }
@@ -87,7 +87,7 @@ internal sealed class Side(string name, string clientUrl, string peerUrl) : IDis
     /// <summary>Returns the responses of a keep-alive stream.</summary>
     public async Task<IReadOnlyList<Answer>> KeepAliveAsync(IEnumerable<long> ids)
     {
-        using var limit = new CancellationTokenSource(Patience);
+        using var limit = new CancellationTokenSource(TimeLimit);
         using var call = new Lease.LeaseClient(_channel).LeaseKeepAlive(MetadataOf(Users.Root), cancellationToken: limit.Token);
         var answers = new List<Answer>();
         foreach (var id in ids)

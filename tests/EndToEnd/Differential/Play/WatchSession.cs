@@ -9,7 +9,7 @@ namespace Differential.Play;
 /// <summary>A watch stream and its recorded responses.</summary>
 internal sealed class WatchSession : IDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan TimeLimit = TimeSpan.FromMinutes(2);
     private static readonly TimeSpan ProgressPause = TimeSpan.FromMilliseconds(20);
 
     private readonly string _side;
@@ -53,7 +53,7 @@ internal sealed class WatchSession : IDisposable
     /// <param name="revision">A revision created after the last watcher.</param>
     public async Task SettleAsync(long revision)
     {
-        var deadline = DateTime.UtcNow + Patience;
+        var deadline = DateTime.UtcNow + TimeLimit;
         while (_active.Count > 0)
         {
             if (DateTime.UtcNow > deadline)
@@ -105,7 +105,7 @@ internal sealed class WatchSession : IDisposable
     {
         while (true)
         {
-            var response = await NextAsync(Patience) ?? throw new DifferenceException($"{_side} did not respond to {what}");
+            var response = await NextAsync(TimeLimit) ?? throw new DifferenceException($"{_side} did not respond to {what}");
             if (isLast(response))
             {
                 return;
@@ -114,11 +114,11 @@ internal sealed class WatchSession : IDisposable
     }
 
     /// <summary>Reads and records the next response; null if none arrives in time.</summary>
-    private async Task<WatchResponse?> NextAsync(TimeSpan patience)
+    private async Task<WatchResponse?> NextAsync(TimeSpan timeLimit)
     {
         if (!_arrived.Reader.TryRead(out var response))
         {
-            using var limit = new CancellationTokenSource(patience);
+            using var limit = new CancellationTokenSource(timeLimit);
             try
             {
                 response = await _arrived.Reader.ReadAsync(limit.Token);

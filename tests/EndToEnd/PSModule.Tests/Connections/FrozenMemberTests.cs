@@ -104,6 +104,6 @@ public sealed class FrozenMemberTests : IAsyncLifetime, IDisposable
     {
         var login = new PSCredential("anna", new NetworkCredential("", "pw").SecurePassword);
         return Task.Run(() => _shell.Run(script, _first.Url, _second.Url, login))
-            .WaitAsync(Eventually.Patience);
+            .WaitAsync(Eventually.TimeLimit);
     }
 }

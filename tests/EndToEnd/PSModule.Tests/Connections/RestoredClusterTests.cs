@@ -15,7 +15,7 @@ public sealed class RestoredClusterTests
     private const ulong OldId = 1;
     private const ulong NewId = 2;
 
-    private static KvCall Call => new(Eventually.Patience, CancellationToken.None);
+    private static KvCall Call => new(Eventually.TimeLimit, CancellationToken.None);
 
     [Theory]
     [InlineData("a b c", "a b c", "a d", "a d")]
@@ -131,8 +131,8 @@ public sealed class RestoredClusterTests
     {
         Endpoints = [.. urls.Select(KvEndpoint.Parse)],
         ClusterId = profileId,
-        ConnectTimeout = Eventually.Patience,
-        OperationTimeout = Eventually.Patience,
+        ConnectTimeout = Eventually.TimeLimit,
+        OperationTimeout = Eventually.TimeLimit,
     });
 
     private static FakeReply Reply(ulong id) => FakeReply.Json($"{{\"header\":{{\"cluster_id\":\"{id}\"}}}}");

@@ -30,7 +30,7 @@ internal sealed class Shell : IDisposable
 
         _runspace = RunspaceFactory.CreateRunspace(Host, state);
         _runspace.Open();
-        Run(Harness.Pwsh.Patience).WithoutErrors();
+        Run(Harness.Pwsh.TimeoutScript).WithoutErrors();
     }
 
     public TestHost Host { get; } = new();

@@ -100,7 +100,7 @@ public sealed class LockTurnTests : IAsyncLifetime, IDisposable
     {
         var wait =
             new LockWait(_client.Queue("a"), [], 3600, Durations.Forever) { Rejoins = Rejoin.UnlessReleased };
-        var waiting = wait.RunAsync(Endless).WaitAsync(Eventually.Patience);
+        var waiting = wait.RunAsync(Endless).WaitAsync(Eventually.TimeLimit);
         await Eventually.Holds(() => wait.Ahead is not null, "the client waits");
         return waiting;
     }

@@ -47,7 +47,7 @@ public sealed class ClusterHeaderTests
 
     private static async Task<HttpResponseMessage> PostAsync(string url, string body, string clusterId)
     {
-        using var http = new HttpClient { Timeout = Eventually.Patience };
+        using var http = new HttpClient { Timeout = Eventually.TimeLimit };
         using var content = new StringContent(body);
         http.DefaultRequestHeaders.Add(Header, clusterId);
         return await http.PostAsync(url, content);

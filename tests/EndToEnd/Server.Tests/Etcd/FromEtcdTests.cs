@@ -82,7 +82,7 @@ public sealed class FromEtcdTests : IDisposable
         var node = await JoinAsVoterAsync(etcd);
         using var follower = new Client(node.ClientUrl);
 
-        using var renewals = follower.Lease.LeaseKeepAlive(deadline: DateTime.UtcNow + Eventually.Patience);
+        using var renewals = follower.Lease.LeaseKeepAlive(deadline: DateTime.UtcNow + Eventually.TimeLimit);
         etcd.Process!.Pause();
         for (var id = 1; id <= Leases; id++)
         {

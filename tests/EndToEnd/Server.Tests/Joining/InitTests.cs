@@ -71,7 +71,7 @@ public sealed class InitTests
         var node = hosts.Start(0, [0]);
 
         var buffer = new byte[64];
-        using var limit = new CancellationTokenSource(Eventually.Patience);
+        using var limit = new CancellationTokenSource(Eventually.TimeLimit);
         foreach (var expected in new[] { "READY=1", "WATCHDOG=1", "WATCHDOG=1" })
         {
             Assert.Equal(expected, Encoding.ASCII.GetString(buffer, 0, await manager.ReceiveAsync(buffer, limit.Token)));

@@ -23,7 +23,7 @@ public sealed class LeaderPriorityTests
         using var client = new Client(preferred.ClientUrl);
         await Eventually.Holds(client.LeadsAsync, "the preferred member leads");
         Assert.Equal(["before"], (await client.ReadAllAsync("b", serializable: false)).Keys);
-        using var http = new HttpClient { Timeout = Eventually.Patience };
+        using var http = new HttpClient { Timeout = Eventually.TimeLimit };
         using var body = new StringContent("{}");
         using var response = await http.PostAsync($"{preferred.ClientUrl}/v3/maintenance/status", body);
         using var status = JsonDocument.Parse(await response.Content.ReadAsStringAsync());

@@ -81,7 +81,7 @@ public sealed class MemberChangeTests(ITestOutputHelper output)
         // The removed member accepts the request because it does not know yet that it was removed.
         goes.Process!.Pause();
         await Membership.RemoveAsync(leader.ClientUrl, goes);
-        var put = client.Kv.PutAsync(request, deadline: DateTime.UtcNow + Eventually.Patience).ResponseAsync;
+        var put = client.Kv.PutAsync(request, deadline: DateTime.UtcNow + Eventually.TimeLimit).ResponseAsync;
         goes.Process.Resume();
 
         var error = await Assert.ThrowsAsync<RpcException>(() => put);
@@ -152,7 +152,7 @@ public sealed class MemberChangeTests(ITestOutputHelper output)
         request.PeerURLs.Add($"http://127.0.0.1:{(round * 100) + number + 1}");
         try
         {
-            await client.Cluster.MemberAddAsync(request, deadline: DateTime.UtcNow + Eventually.Patience);
+            await client.Cluster.MemberAddAsync(request, deadline: DateTime.UtcNow + Eventually.TimeLimit);
             return null;
         }
         catch (RpcException error)

@@ -29,7 +29,7 @@ public sealed class WrongClockTests
         await v2.PutAsync("/v2/keys/before", "value=v&ttl=3600");
         var age = Stopwatch.StartNew();
         var put = await client.Kv.PutAsync(new PutRequest { Key = ByteString.CopyFromUtf8("key") });
-        using var http = new HttpClient { Timeout = Eventually.Patience };
+        using var http = new HttpClient { Timeout = Eventually.TimeLimit };
         await Eventually.Holds(HasRecordedAsync, "the member has recorded the time of the write");
 
         wrong.Kill();

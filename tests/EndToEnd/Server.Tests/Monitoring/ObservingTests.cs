@@ -36,7 +36,7 @@ public sealed class ObservingTests : IDisposable
         // The first call is not sampled because the rate is 0. The second belongs to a sampled trace.
         await PutAsync(client, null);
         await PutAsync(client, "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01");
-        using var limit = new CancellationTokenSource(Eventually.Patience);
+        using var limit = new CancellationTokenSource(Eventually.TimeLimit);
         var seen = await arrived.Reader.ReadAsync(limit.Token);
         Assert.Contains("kv-under-test", seen, StringComparison.Ordinal);
         Assert.Contains("one", seen, StringComparison.Ordinal);
@@ -79,7 +79,7 @@ public sealed class ObservingTests : IDisposable
         await stream.WriteAsync("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"u8.ToArray());
         await stream.WriteAsync(Frame(4, []));
         var (answers, told) = (0, "");
-        using var limit = new CancellationTokenSource(Eventually.Patience);
+        using var limit = new CancellationTokenSource(Eventually.TimeLimit);
         for (var ping = 0; ping < 6 && told.Length == 0; ping++)
         {
             await stream.WriteAsync(Frame(6, new byte[8]), limit.Token);

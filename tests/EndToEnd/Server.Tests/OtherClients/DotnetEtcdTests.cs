@@ -47,7 +47,7 @@ public sealed class DotnetEtcdTests(ThreeNodes three) : IClassFixture<ThreeNodes
     public async Task A_lease_takes_its_keys_along_and_a_watch_tells()
     {
         using var client = Connect(three.Cluster.Endpoints);
-        using var stop = new CancellationTokenSource(Eventually.Patience);
+        using var stop = new CancellationTokenSource(Eventually.TimeLimit);
         var seen = Channel.CreateUnbounded<string>();
         var watching = client.WatchAsync(
             "leased/",
@@ -144,7 +144,7 @@ public sealed class DotnetEtcdTests(ThreeNodes three) : IClassFixture<ThreeNodes
         var none = await Assert.ThrowsAsync<RpcException>(() => first.LeaderAsync("seat"));
         Assert.Equal((StatusCode.Unknown, "election: no leader"), (none.StatusCode, none.Status.Detail));
         var won = await first.CampaignAsync("seat", "a");
-        using var stop = new CancellationTokenSource(Eventually.Patience);
+        using var stop = new CancellationTokenSource(Eventually.TimeLimit);
         await using var observed = second.ObserveAsync("seat", cancellationToken: stop.Token).GetAsyncEnumerator(stop.Token);
         Assert.Equal("a", await NextAsync(observed));
         await first.ProclaimAsync(won.Leader, "b");

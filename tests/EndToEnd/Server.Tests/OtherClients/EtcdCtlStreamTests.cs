@@ -50,7 +50,7 @@ public sealed class EtcdCtlStreamTests(ReferencePair pair) : IClassFixture<Refer
 
     private static async Task<string[]> Lines(System.Diagnostics.Process process, int count)
     {
-        using var limit = new CancellationTokenSource(Eventually.Patience);
+        using var limit = new CancellationTokenSource(Eventually.TimeLimit);
         var lines = new string[count];
         for (var i = 0; i < count; i++)
         {

@@ -10,7 +10,7 @@ namespace ServerTests;
 [Trait("Tier", "extended")]
 public sealed class KubernetesTests(KubernetesTests.OfKubeadm node) : IClassFixture<KubernetesTests.OfKubeadm>, IDisposable
 {
-    private static readonly TimeSpan Patience = Eventually.Patience;
+    private static readonly TimeSpan TimeLimit = Eventually.TimeLimit;
 
     private Client Client { get; } = new(node.Url);
 
@@ -87,7 +87,7 @@ public sealed class KubernetesTests(KubernetesTests.OfKubeadm node) : IClassFixt
     {
         await GuardedAsync("/registry/pods/w", 0, Put("/registry/pods/w", "1"));
         var list = await Client.Kv.RangeAsync(Prefix("/registry/pods/"));
-        using var watch = Client.Watch.Watch(new Metadata { { "hasleader", "true" } }, DateTime.UtcNow + Patience);
+        using var watch = Client.Watch.Watch(new Metadata { { "hasleader", "true" } }, DateTime.UtcNow + TimeLimit);
         var prefix = Prefix("/registry/pods/");
         await watch.RequestStream.WriteAsync(new WatchRequest
         {

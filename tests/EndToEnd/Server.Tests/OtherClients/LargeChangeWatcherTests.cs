@@ -69,7 +69,7 @@ public sealed class LargeChangeWatcherTests(OneNode one) : IClassFixture<OneNode
     {
         using var client = new EtcdClient(
             one.Url, configureChannelOptions: options => options.Credentials = ChannelCredentials.Insecure);
-        using var stop = new CancellationTokenSource(Eventually.Patience);
+        using var stop = new CancellationTokenSource(Eventually.TimeLimit);
         var seen = Channel.CreateUnbounded<string>();
         var create = new WatchCreateRequest
         {

@@ -38,7 +38,7 @@ public sealed class NpmEtcd3Tests(ReferencePair pair) : IClassFixture<ReferenceP
         using var process = Process.Start(start) ?? throw new InvalidOperationException("node did not start");
         var output = process.StandardOutput.ReadToEndAsync();
         var error = process.StandardError.ReadToEndAsync();
-        using var limit = new CancellationTokenSource(Eventually.Patience);
+        using var limit = new CancellationTokenSource(Eventually.TimeLimit);
         try
         {
             await process.WaitForExitAsync(limit.Token);

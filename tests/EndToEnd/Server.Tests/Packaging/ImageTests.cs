@@ -144,7 +144,7 @@ public sealed class ImageTests : IDisposable
         ]);
         await node.WhenReadyAsync();
 
-        string[] etcdctl = ["etcdctl", .. EtcdCtl.Patience, $"--endpoints={url}"];
+        string[] etcdctl = ["etcdctl", .. EtcdCtl.TimeoutFlags, $"--endpoints={url}"];
         await image.RunAsync([.. etcdctl, "put", "a", "1"]);
         Assert.Equal("a\n1\n", await image.RunAsync([.. etcdctl, "get", "a"]));
         node.Terminate();

@@ -26,7 +26,7 @@ public sealed class ScriptTests
     public Task The_cluster_of_the_quick_start_has_three_members() => RunAsync("""
         dotnet pwsh -Command '
           $ErrorActionPreference = "Stop"; Import-Module ./artifacts/Kv/Kv.psd1
-          . ./tests/Support/Harness/patience.ps1
+          . ./tests/Support/Harness/timeouts.ps1
           '"$(documented README.md New-KvCluster)" | grep -o 'demo-n[0-9]' | sort -u | wc -l | grep -x 3
         """);
 
@@ -171,7 +171,7 @@ public sealed class ScriptTests
         printf 'Key,Value\napp/color,blue\n' >settings.csv
         {
           echo '$ErrorActionPreference = "Stop"; $ConfirmPreference = "None"; Import-Module ./artifacts/Kv/Kv.psd1'
-          echo '. ./tests/Support/Harness/patience.ps1'
+          echo '. ./tests/Support/Harness/timeouts.ps1'
           documented docs/powershell.md 'New-KvCluster -Count'
           echo 'Get-KvNode | Start-KvNode | Wait-KvCluster; Connect-KvCluster'
           for text in Import-Csv -Drive -IfModRevision Invoke-KvTransaction Use-KvLock \

@@ -135,7 +135,7 @@ public sealed class AuditLogTests : IDisposable
         using var reader = Process.Start(new ProcessStartInfo("cat", File) { RedirectStandardOutput = true })!;
         try
         {
-            using var limit = new CancellationTokenSource(Eventually.Patience);
+            using var limit = new CancellationTokenSource(Eventually.TimeLimit);
             var told = 0;
             JsonNode line;
             do

@@ -77,7 +77,7 @@ public sealed class AuthClusterTests : IDisposable
         // Revoking the permission ends an open stream.
         using var channel = GrpcChannel.ForAddress(cluster.Nodes[1].ClientUrl);
         using var stream = new Lease.LeaseClient(channel).LeaseKeepAlive(
-            new Metadata { { "token", await LoginAsync(cluster.Nodes[1], "ann:pw") } }, DateTime.UtcNow + Eventually.Patience);
+            new Metadata { { "token", await LoginAsync(cluster.Nodes[1], "ann:pw") } }, DateTime.UtcNow + Eventually.TimeLimit);
         var renewal = new LeaseKeepAliveRequest { ID = Convert.ToInt64(own, 16) };
         await stream.RequestStream.WriteAsync(renewal);
         Assert.True(await stream.ResponseStream.MoveNext());

@@ -472,7 +472,7 @@ public sealed class AuthWalkTests(ITestOutputHelper output)
         }
 
         using var call = channel.CreateCallInvoker().AsyncDuplexStreamingCall(
-            method, null, new CallOptions(metadata, DateTime.UtcNow + Eventually.Patience));
+            method, null, new CallOptions(metadata, DateTime.UtcNow + Eventually.TimeLimit));
         try
         {
             await call.RequestStream.WriteAsync(request.ToByteArray());
@@ -517,7 +517,7 @@ public sealed class AuthWalkTests(ITestOutputHelper output)
 
         using var response = await http.SendAsync(message, HttpCompletionOption.ResponseHeadersRead);
         using var lines = new StreamReader(await response.Content.ReadAsStreamAsync());
-        using var limit = new CancellationTokenSource(Eventually.Patience);
+        using var limit = new CancellationTokenSource(Eventually.TimeLimit);
         var line = await lines.ReadLineAsync(limit.Token) ?? "";
         Assert.DoesNotContain("Not Found", line, StringComparison.Ordinal);
         return line;

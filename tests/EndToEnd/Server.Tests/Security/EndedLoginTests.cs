@@ -33,7 +33,7 @@ public sealed class EndedLoginTests
         var canceled = await JsonClient.ResultAsync(watch);
         Assert.EndsWith(reason, (string?)canceled["cancel_reason"], StringComparison.Ordinal);
         await AsRootAsync(cluster, "put app/k secret");
-        var line = await observer.ReadLineAsync().WaitAsync(Eventually.Patience);
+        var line = await observer.ReadLineAsync().WaitAsync(Eventually.TimeLimit);
         Assert.Contains(reason, line, StringComparison.Ordinal);
         Assert.Equal("secret", await NextValueAsync(other));
     }

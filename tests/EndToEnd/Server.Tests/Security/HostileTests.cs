@@ -32,7 +32,7 @@ public sealed class HostileTests
         {
             await client.Kv.PutAsync(
                 new PutRequest { Key = ByteString.CopyFromUtf8(Attackers.WatchedKey), Value = ByteString.CopyFromUtf8($"{served++}") },
-                deadline: DateTime.UtcNow + Eventually.Patience);
+                deadline: DateTime.UtcNow + Eventually.TimeLimit);
         }
 
         await stop.CancelAsync();

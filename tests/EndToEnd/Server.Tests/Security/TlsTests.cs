@@ -33,8 +33,8 @@ public sealed class TlsTests : IDisposable
         await cluster.StartAllAsync();
         using var newer = new TestCertificates(_directory, "newer");
         string[] urls = [.. cluster.Nodes.Select(n => n.ClientUrl)];
-        var patience = Eventually.Patience;
-        var writer = new Writer(urls, "k/", patience: patience, transport: () => new SocketsHttpHandler
+        var timeLimit = Eventually.TimeLimit;
+        var writer = new Writer(urls, "k/", timeLimit: timeLimit, transport: () => new SocketsHttpHandler
         {
             SslOptions = new SslClientAuthenticationOptions
             {

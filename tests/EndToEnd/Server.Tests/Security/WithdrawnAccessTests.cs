@@ -34,7 +34,7 @@ public sealed class WithdrawnAccessTests
         await AsRootAsync(withdrawal);
         Assert.EndsWith("permission denied", (string?)(await JsonClient.ResultAsync(watch))["cancel_reason"], StringComparison.Ordinal);
         await AsRootAsync("put app/k secret");
-        Assert.Contains("permission denied", await observer.ReadLineAsync().WaitAsync(Eventually.Patience), StringComparison.Ordinal);
+        Assert.Contains("permission denied", await observer.ReadLineAsync().WaitAsync(Eventually.TimeLimit), StringComparison.Ordinal);
 
         async Task AsRootAsync(params string[] commands)
         {

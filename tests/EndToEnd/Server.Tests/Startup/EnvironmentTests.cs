@@ -82,7 +82,7 @@ public sealed class EnvironmentTests
 
             var log = isReadLater ? process.StandardError.ReadToEndAsync() : Task.FromResult("");
             await Command.RunAsync("kill", "-TERM", $"{process.Id}");
-            await process.WaitForExitAsync().WaitAsync(Eventually.Patience);
+            await process.WaitForExitAsync().WaitAsync(Eventually.TimeLimit);
 
             Assert.Equal(0, process.ExitCode);
             if (isReadLater)
@@ -123,7 +123,7 @@ public sealed class EnvironmentTests
         node.Launcher = ["prlimit", "--nproc=45", "setpriv", $"--reuid={user}", "--inh-caps=+dac_read_search", "--ambient-caps=+dac_read_search"];
         node.Environment["DOTNET_PROCESSOR_COUNT"] = "2";
         await node.Start().WhenReadyAsync();
-        using var http = new HttpClient { Timeout = Eventually.Patience };
+        using var http = new HttpClient { Timeout = Eventually.TimeLimit };
         await Task.WhenAll(Enumerable.Range(0, 200).Select(async _ =>
         {
             using var put = new StringContent("""{"key":"aw=="}""");
@@ -205,7 +205,7 @@ public sealed class EnvironmentTests
         new() { Key = ByteString.CopyFromUtf8(key), Value = ByteString.CopyFrom(new byte[valueBytes]) };
 
     private static async Task PutAsync(Client client, string key, int valueBytes) =>
-        await client.Kv.PutAsync(Put(key, valueBytes), deadline: DateTime.UtcNow + Eventually.Patience);
+        await client.Kv.PutAsync(Put(key, valueBytes), deadline: DateTime.UtcNow + Eventually.TimeLimit);
 
     /// <summary>Starts a watch over JSON, and keeps it until the token is cancelled.</summary>
     private static async Task WatchAsync(Uri url, Action onServed, CancellationToken leaving)

@@ -48,7 +48,7 @@ public sealed class ServiceTests : IDisposable
         async Task<string> NextAsync()
         {
             var buffer = new byte[1024];
-            using var limit = new CancellationTokenSource(Eventually.Patience);
+            using var limit = new CancellationTokenSource(Eventually.TimeLimit);
             var length = await manager.ReceiveAsync(buffer, SocketFlags.None, limit.Token);
             return Encoding.ASCII.GetString(buffer, 0, length);
         }

@@ -51,7 +51,7 @@ public sealed class CorruptionTests : IDisposable
             Assert.Contains("etcdserver: corrupt cluster", refused.Error, StringComparison.Ordinal);
         }
 
-        using var limit = new CancellationTokenSource(Eventually.Patience);
+        using var limit = new CancellationTokenSource(Eventually.TimeLimit);
         await watch.WaitForExitAsync(limit.Token);
         Assert.Contains("corrupt cluster", await watch.StandardOutput.ReadToEndAsync() + await watch.StandardError.ReadToEndAsync(), StringComparison.Ordinal);
 

@@ -216,7 +216,7 @@ public sealed class QuotaTests : IDisposable
         var node = cluster.Nodes[0];
         node.Environment["DOTNET_GCHeapHardLimit"] = $"0x{32 << 20:X}";
         await cluster.StartAllAsync();
-        using var http = new HttpClient { Timeout = Eventually.Patience };
+        using var http = new HttpClient { Timeout = Eventually.TimeLimit };
         var value = ByteString.CopyFrom(new byte[100]);
         RequestOp Put(int i) =>
             new() { RequestPut = new() { Key = ByteString.CopyFromUtf8($"k{i}"), Value = value } };

@@ -76,7 +76,7 @@ public sealed class V2ClusterTests
         {
             using (response)
             {
-                var told = await response.Content.ReadAsStringAsync().WaitAsync(Eventually.Patience);
+                var told = await response.Content.ReadAsStringAsync().WaitAsync(Eventually.TimeLimit);
                 var ended = JsonElement.Parse(told);
                 Assert.Equal("expire", ended.GetProperty("action").GetString());
                 Assert.Equal("/over/key", ended.GetProperty("node").GetProperty("key").GetString());

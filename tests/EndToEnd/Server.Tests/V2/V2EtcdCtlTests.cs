@@ -74,7 +74,7 @@ public sealed class V2EtcdCtlTests(V2ReferencePair servers) : IClassFixture<V2Re
         {
             await Eventually.Holds(async () => await WatchersAsync(server) > 0, "etcdctl watches");
             await server.PutAsync($"/v2/keys{key}", "value=changed");
-            using var limit = new CancellationTokenSource(Eventually.Patience);
+            using var limit = new CancellationTokenSource(Eventually.TimeLimit);
             var output = await watch.StandardOutput.ReadToEndAsync(limit.Token);
             await server.SendAsync(new V2Request("DELETE", $"/v2/keys/{key.Split('/')[1]}?recursive=true"));
             return output;

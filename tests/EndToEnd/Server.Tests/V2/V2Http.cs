@@ -33,7 +33,7 @@ internal sealed class V2Http(string url) : IDisposable
         MaxResponseDrainSize = 0,
     })
     {
-        Timeout = Eventually.Patience,
+        Timeout = Eventually.TimeLimit,
     };
 
     public string Url { get; } = url;

@@ -7,7 +7,7 @@ namespace ServerTests.V2;
 /// <summary>A watch on both servers, parallel to other requests. Both must receive the same events in the same order.</summary>
 internal sealed class V2WatchPair : IDisposable
 {
-    private static readonly TimeSpan Patience = Eventually.Patience;
+    private static readonly TimeSpan TimeLimit = Eventually.TimeLimit;
 
     private readonly V2Request _request;
     private readonly HttpResponseMessage _etcd;
@@ -26,9 +26,9 @@ internal sealed class V2WatchPair : IDisposable
     public static async Task<V2WatchPair?> OpenAsync(V2Pair pair, string path, string fields)
     {
         var request = new V2Request("GET", $"/v2/keys{path}?wait=true{fields}");
-        using var patience = new CancellationTokenSource(Patience);
-        var etcd = await pair.Etcd.OpenAsync(request, patience.Token);
-        var kv = await pair.Kv.OpenAsync(request, patience.Token);
+        using var timeLimit = new CancellationTokenSource(TimeLimit);
+        var etcd = await pair.Etcd.OpenAsync(request, timeLimit.Token);
+        var kv = await pair.Kv.OpenAsync(request, timeLimit.Token);
         if (etcd.IsSuccessStatusCode)
         {
             V2Pair.Compare(request, Headers(etcd, ""), Headers(kv, ""));
@@ -37,8 +37,8 @@ internal sealed class V2WatchPair : IDisposable
 
         V2Pair.Compare(
             request,
-            Headers(etcd, await etcd.Content.ReadAsStringAsync(patience.Token)),
-            Headers(kv, await kv.Content.ReadAsStringAsync(patience.Token)));
+            Headers(etcd, await etcd.Content.ReadAsStringAsync(timeLimit.Token)),
+            Headers(kv, await kv.Content.ReadAsStringAsync(timeLimit.Token)));
         etcd.Dispose();
         kv.Dispose();
         return null;
@@ -68,10 +68,10 @@ internal sealed class V2WatchPair : IDisposable
 
     private async Task<List<string>> ReadAsync(HttpResponseMessage response, string lastValue)
     {
-        using var patience = new CancellationTokenSource(Patience);
-        using var reader = new StreamReader(await response.Content.ReadAsStreamAsync(patience.Token));
+        using var timeLimit = new CancellationTokenSource(TimeLimit);
+        using var reader = new StreamReader(await response.Content.ReadAsStreamAsync(timeLimit.Token));
         var events = new List<string>();
-        while (await reader.ReadLineAsync(patience.Token) is { } line)
+        while (await reader.ReadLineAsync(timeLimit.Token) is { } line)
         {
             var text = V2Neutral.Of(line).Text;
             // etcd reports the deletion of the watched path itself twice to a stream.

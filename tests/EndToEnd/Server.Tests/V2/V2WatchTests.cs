@@ -11,7 +11,7 @@ namespace ServerTests.V2;
 [Trait("Tier", "interop")]
 public sealed class V2WatchTests(V2ReferencePair servers) : IClassFixture<V2ReferencePair>, IDisposable
 {
-    private static readonly TimeSpan Patience = Eventually.Patience;
+    private static readonly TimeSpan TimeLimit = Eventually.TimeLimit;
 
     private readonly V2Http _kv = new(servers.KvUrl);
 
@@ -39,8 +39,8 @@ public sealed class V2WatchTests(V2ReferencePair servers) : IClassFixture<V2Refe
         await _kv.PutAsync("/v2/keys/early", "value=1");
         using var stream = await OpenAsync($"/v2/keys/?wait=true&recursive=true&stream=true&waitIndex={first}");
         using var reader = new StreamReader(await stream.Content.ReadAsStreamAsync());
-        Assert.Contains("\"/first\"", await reader.ReadLineAsync().WaitAsync(Patience), StringComparison.Ordinal);
-        Assert.Contains("\"/early\"", await reader.ReadLineAsync().WaitAsync(Patience), StringComparison.Ordinal);
+        Assert.Contains("\"/first\"", await reader.ReadLineAsync().WaitAsync(TimeLimit), StringComparison.Ordinal);
+        Assert.Contains("\"/early\"", await reader.ReadLineAsync().WaitAsync(TimeLimit), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -138,15 +138,15 @@ public sealed class V2WatchTests(V2ReferencePair servers) : IClassFixture<V2Refe
 
     private static async Task<string> ValueAsync(StreamReader reader)
     {
-        using var patience = new CancellationTokenSource(Patience);
-        var line = await reader.ReadLineAsync(patience.Token);
+        using var timeLimit = new CancellationTokenSource(TimeLimit);
+        var line = await reader.ReadLineAsync(timeLimit.Token);
         return JsonElement.Parse(line!).GetProperty("node").GetProperty("value").GetString()!;
     }
 
     private async Task<HttpResponseMessage> OpenAsync(string target)
     {
-        using var patience = new CancellationTokenSource(Patience);
-        return await _kv.OpenAsync(new V2Request("GET", target), patience.Token);
+        using var timeLimit = new CancellationTokenSource(TimeLimit);
+        return await _kv.OpenAsync(new V2Request("GET", target), timeLimit.Token);
     }
 
     /// <summary>Clients of earlier tests may need a moment to disconnect.</summary>

@@ -13,7 +13,7 @@ internal sealed class RecoveryCheck(WorkloadContext context, Caller caller, List
     /// <summary>The rule that the cluster recovers within <see cref="Limit"/>.</summary>
     public const string Recovers = "recovers";
 
-    private static readonly TimeSpan Limit = Eventually.Patience;
+    private static readonly TimeSpan Limit = Eventually.TimeLimit;
 
     /// <summary>Waits for the recovery, and records the states.</summary>
     /// <param name="followers">Watchers of all keys.</param>

@@ -14,7 +14,7 @@ internal sealed class Members : IDisposable
     private const int Count = 3;
     private const string Password = "secret";
 
-    private static readonly TimeSpan Limit = Eventually.Patience;
+    private static readonly TimeSpan Limit = Eventually.TimeLimit;
 
     private readonly HttpClient _http = new() { Timeout = TimeSpan.FromSeconds(5) };
     private readonly ConcurrentDictionary<Node, Client> _clients = [];

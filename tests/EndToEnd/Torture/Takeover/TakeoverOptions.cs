@@ -26,7 +26,7 @@ internal sealed record TakeoverOptions
 
     public int Clients { get; private init; } = 6;
 
-    public TimeSpan Patience { get; private init; } = TimeSpan.FromSeconds(1);
+    public TimeSpan TimeLimit { get; private init; } = TimeSpan.FromSeconds(1);
 
     public int Seed { get; private init; } = Environment.TickCount & 0xFFFFFF;
 
@@ -45,7 +45,7 @@ internal sealed record TakeoverOptions
                 ("--etcd", _) => options with { Etcd = Directory.Exists(words[1]) ? Path.Combine(words[1], "etcd") : words[1] },
                 ("--minutes", > 0) => options with { Length = TimeSpan.FromMinutes(number) },
                 ("--clients", > 0) => options with { Clients = (int)number },
-                ("--patience", > 0) => options with { Patience = TimeSpan.FromSeconds(number) },
+                ("--patience", > 0) => options with { TimeLimit = TimeSpan.FromSeconds(number) },
                 ("--seed", > 0) => options with { Seed = (int)number },
                 ("--keep", _) => options with { Keep = words[1] },
                 _ => null,

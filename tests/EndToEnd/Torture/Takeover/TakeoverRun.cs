@@ -48,7 +48,7 @@ internal sealed class TakeoverRun(TakeoverOptions options, TextWriter output)
         var context = new WorkloadContext(_history, endpoints)
         {
             Privileged = endpoints[..1],
-            Patience = options.Patience,
+            TimeLimit = options.TimeLimit,
             AsksForProgress = !members.Release.StartsWith("3.4.", StringComparison.Ordinal),
         };
         using var load = new Load(context, new Random(options.Seed), _size, hashes.CompareAsync);

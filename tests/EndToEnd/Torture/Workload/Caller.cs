@@ -9,7 +9,7 @@ namespace Torture.Workload;
 /// unknown.</summary>
 internal sealed class Caller(WorkloadContext context, int id)
 {
-    public static readonly TimeSpan Patience = TimeSpan.FromSeconds(4);
+    public static readonly TimeSpan TimeLimit = TimeSpan.FromSeconds(4);
 
     private static readonly string[] Refusals =
     [
@@ -22,7 +22,7 @@ internal sealed class Caller(WorkloadContext context, int id)
     public int Id => id;
 
     /// <summary>The deadline of a call that starts now.</summary>
-    public static DateTime Deadline => DateTime.UtcNow + Patience;
+    public static DateTime Deadline => DateTime.UtcNow + TimeLimit;
 
     /// <summary>True for the exceptions of a stream that failed or was canceled.</summary>
     public static bool IsBroken(Exception e) =>
@@ -95,7 +95,7 @@ internal sealed class Caller(WorkloadContext context, int id)
     private async Task<Reply> SendAsync(Endpoint endpoint, Request request)
     {
         var kv = endpoint.Client.Kv;
-        var deadline = DateTime.UtcNow + context.Patience;
+        var deadline = DateTime.UtcNow + context.TimeLimit;
         return request switch
         {
             Put put => MessageMapping.Of(await kv.PutAsync(MessageMapping.Of(put), deadline: deadline)),

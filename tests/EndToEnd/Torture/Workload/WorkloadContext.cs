@@ -23,7 +23,7 @@ internal sealed class WorkloadContext(History history, Endpoint[] endpoints)
     public Endpoint[] Privileged { get; init; } = endpoints;
 
     /// <summary>How long clients wait for a response before they continue.</summary>
-    public TimeSpan Patience { get; init; } = Caller.Patience;
+    public TimeSpan TimeLimit { get; init; } = Caller.TimeLimit;
 
     /// <summary>Whether watchers request progress notifications. etcd 3.4 may report a revision older than events it has already
     /// sent.</summary>

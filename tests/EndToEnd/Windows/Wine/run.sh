@@ -53,7 +53,7 @@ fi
 copy="$WINEPREFIX/drive_c/kv sources"
 mkdir -p "$copy/artifacts"
 cp -r --parents README.md PSModule/{Kv.Extension,Remote/Steps,*.ps*} deploy docs scripts \
-  tests/{EndToEnd/{Pester,Windows},Support/Harness/{Ports.cs,Relay.cs,patience.ps1},testdata} "$copy"
+  tests/{EndToEnd/{Pester,Windows},Support/Harness/{Ports.cs,Relay.cs,timeouts.ps1},testdata} "$copy"
 cp -rL artifacts/windows/{kvnode,Kv,Pester} "$copy/artifacts"
 echo 'exit 0' >"$copy/scripts/build.ps1"
 cd "$copy"

@@ -10,7 +10,7 @@ internal sealed class Simulator(World world)
 {
     /// <summary>The time for all waiters to take their turns, or for a watch to replace a silent
     /// stream.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan TimeLimit = TimeSpan.FromMinutes(5);
 
     private readonly List<Actor> _actors = [];
 
@@ -86,7 +86,7 @@ internal sealed class Simulator(World world)
     private void RequireProgress(List<Actor> actors)
     {
         var loop = world.Loop;
-        var end = Durations.Max(loop.Now, world.CalmTime) + Patience;
+        var end = Durations.Max(loop.Now, world.CalmTime) + TimeLimit;
         var isDone = false;
         Check();
         loop.RunUntil(() => isDone);

@@ -4,7 +4,7 @@ namespace Kv.ClientSimulation;
 /// administrator restarts and suspends the task.</summary>
 internal sealed class TaskSimulator(World world, TaskScenario scenario)
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan TimeLimit = TimeSpan.FromMinutes(5);
 
     private readonly TaskProcess[] _processes = new TaskProcess[world.Clients.Length];
     private int _lastNumber = world.Clients.Length;
@@ -37,7 +37,7 @@ internal sealed class TaskSimulator(World world, TaskScenario scenario)
                 world.Chance.Milliseconds(1, (int)world.Setup.FaultTime.TotalMilliseconds), Kill);
         }
 
-        world.Loop.After(world.CalmTime + Patience, () => world.Loop.Fail("progress", "a runner is stuck"));
+        world.Loop.After(world.CalmTime + TimeLimit, () => world.Loop.Fail("progress", "a runner is stuck"));
         world.Loop.RunUntil(() => administrator.IsDone && Array.TrueForAll(_processes, one => one.IsDone));
         var reader = world.Clients[0];
         _ = reader.Runtime.Run(() => CheckAsync(reader));

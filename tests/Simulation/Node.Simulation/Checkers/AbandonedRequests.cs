@@ -48,7 +48,7 @@ internal sealed class AbandonedRequests(World world)
                     throw new Violation(
                         "given-up",
                         $"appended by {entry.Leader.Name} at {entry.Time}, and client {operation.Client} called {operation.Member.Name} at "
-                        + $"{operation.Called}, timeout {operation.Patience}, cancelled at {operation.Cancelled}: {operation.Request}");
+                        + $"{operation.Called}, timeout {operation.TimeLimit}, cancelled at {operation.Cancelled}: {operation.Request}");
                 }
             }
         }
@@ -60,8 +60,8 @@ internal sealed class AbandonedRequests(World world)
     private long LatestOf(Operation operation, SimMember leader)
     {
         var swarm = world.Swarm;
-        var patience = operation.Patience ?? ((5 * VirtualTime.Second) + (2 * swarm.ElectionMs * VirtualTime.Millisecond));
-        var deadline = operation.Called + (patience / 1000 * (1000 + (2 * swarm.ClockDriftPermilleMax)))
+        var timeLimit = operation.TimeLimit ?? ((5 * VirtualTime.Second) + (2 * swarm.ElectionMs * VirtualTime.Millisecond));
+        var deadline = operation.Called + (timeLimit / 1000 * (1000 + (2 * swarm.ClockDriftPermilleMax)))
             + swarm.NetworkDelayMax + swarm.SlowLinkDelay + (3 * swarm.HeartbeatMs * VirtualTime.Millisecond);
         return leader == operation.Member ? Math.Min(deadline, operation.Cancelled) : deadline;
     }

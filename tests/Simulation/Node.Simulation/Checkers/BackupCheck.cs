@@ -12,7 +12,7 @@ internal static class BackupCheck
 {
     /// <summary>Enough for each member to find out that it lacks a part of the log, to wait for the others, and to upload a snapshot
     /// instead.</summary>
-    private const long Patience = 180 * VirtualTime.Second;
+    private const long TimeLimit = 180 * VirtualTime.Second;
 
     /// <summary>Number of points in time to restore.</summary>
     private const int Points = 10;
@@ -21,7 +21,7 @@ internal static class BackupCheck
     public static void Run(World world, Bucket bucket)
     {
         var last = world.Observers.Ledger.Last;
-        Simulator.RunFor(world, Math.Max(0, bucket.DownUntil - world.Events.Now) + Patience);
+        Simulator.RunFor(world, Math.Max(0, bucket.DownUntil - world.Events.Now) + TimeLimit);
         if (world.Observers.Broken is not null)
         {
             return;
@@ -31,7 +31,7 @@ internal static class BackupCheck
         var latest = Restore(world, archive, default);
         if (latest is null || latest.State.Revision < last)
         {
-            throw new Violation("backup-complete", $"the backup ends at revision {latest?.State.Revision}, but {last} was published {Patience / VirtualTime.Second} s ago");
+            throw new Violation("backup-complete", $"the backup ends at revision {latest?.State.Revision}, but {last} was published {TimeLimit / VirtualTime.Second} s ago");
         }
 
         var (from, to) = (archive.Snapshots[0].Second + 1, latest.Second + 1);

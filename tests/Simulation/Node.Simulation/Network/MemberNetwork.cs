@@ -16,13 +16,13 @@ namespace Kv.Simulation.Network;
 internal sealed class MemberNetwork(World world, SimMember self, SimProcess process) : IPeerNetwork, ISnapshotSender
 {
     /// <summary>Time after which a sender cancels a snapshot transfer.</summary>
-    private const long SnapshotPatience = 5 * VirtualTime.Second;
+    private const long SnapshotTimeout = 5 * VirtualTime.Second;
 
     /// <summary>Time until a peer's clock is known on a new connection.</summary>
     private static readonly TimeSpan ClockReadAfter = TimeSpan.FromMilliseconds(200);
 
     /// <summary>A connection breaks if its peer acknowledges nothing for this time.</summary>
-    private const long ConnectionPatience = 5 * VirtualTime.Second;
+    private const long ConnectionTimeout = 5 * VirtualTime.Second;
 
     private readonly Dictionary<ulong, SimMember> _peers = [];
     private readonly HashSet<SimProcess> _greeted = [];
@@ -140,7 +140,7 @@ internal sealed class MemberNetwork(World world, SimMember self, SimProcess proc
             }
             else if (message.Body.IsPropose)
             {
-                SendAgain(peer, peer.Process, message, world.Events.Now + ConnectionPatience);
+                SendAgain(peer, peer.Process, message, world.Events.Now + ConnectionTimeout);
             }
             else if (world.Chance.Permille(100))
             {
@@ -156,7 +156,7 @@ internal sealed class MemberNetwork(World world, SimMember self, SimProcess proc
         world.Observers.Statistics.Snapshots++;
         var done = new TaskCompletionSource<bool>();
         void End(bool isInstalled) => process.Run(() => done.TrySetResult(isInstalled));
-        world.Events.After(SnapshotPatience, () => End(false));
+        world.Events.After(SnapshotTimeout, () => End(false));
         if (!_peers.TryGetValue(installSnapshot.To, out var peer)
             || world.Links.ConnectionDelay(self.Number, peer.Number) is not (>= 0 and var delay))
         {

@@ -16,7 +16,7 @@ internal sealed class MemberRequests(World world, SimMember self, SimProcess pro
     private static readonly PeerRequest[] KnownToEtcd =
         [PeerCatalog.RenewLeases, PeerCatalog.LeaseTimeToLive, PeerCatalog.ChangeMembership, PeerCatalog.Hash];
 
-    private long Patience => Math.Max(5 * VirtualTime.Second, world.Swarm.ElectionMs * VirtualTime.Millisecond);
+    private long TimeLimit => Math.Max(5 * VirtualTime.Second, world.Swarm.ElectionMs * VirtualTime.Millisecond);
 
     public async Task<PeerReply<TAnswer>> AskAsync<TQuery, TAnswer>(
         PeerAddress peer, PeerRequest<TQuery, TAnswer> request, TQuery query, CancellationToken token)
@@ -86,7 +86,7 @@ internal sealed class MemberRequests(World world, SimMember self, SimProcess pro
     public Task<NodeOptions> DiscoverAsync(NodeOptions node, ILogger logger, CancellationToken token) => Task.FromResult(node);
 
     public async Task<IReadOnlyList<RemoteCluster>> FindClustersAsync(
-        IEnumerable<Uri> urls, TimeSpan patience, Action<Uri, string> failed, CancellationToken token)
+        IEnumerable<Uri> urls, TimeSpan timeLimit, Action<Uri, string> failed, CancellationToken token)
     {
         var found = new List<RemoteCluster>();
         foreach (var url in urls)
@@ -98,7 +98,7 @@ internal sealed class MemberRequests(World world, SimMember self, SimProcess pro
                     EtcdRelease = engine.Store.State.Etcd?.Release ?? "",
                     IsOfEtcd = world.Find(url)!.IsOfEtcd,
                 }),
-                patience.Ticks);
+                timeLimit.Ticks);
             if (answer.Kind == AnswerKind.Value)
             {
                 found.Add(answer.Value!);
@@ -112,11 +112,11 @@ internal sealed class MemberRequests(World world, SimMember self, SimProcess pro
         return found;
     }
 
-    private Task<Answer<T>> AskAsync<T>(PeerAddress address, Func<NodeEngine, Task<T>> question, long? patience = null)
+    private Task<Answer<T>> AskAsync<T>(PeerAddress address, Func<NodeEngine, Task<T>> question, long? timeLimit = null)
     {
         var done = new TaskCompletionSource<Answer<T>>();
         void End(Answer<T> answer) => process.Run(() => done.TrySetResult(answer));
-        world.Events.After(patience ?? Patience, () => End(new Answer<T>(AnswerKind.Silence)));
+        world.Events.After(timeLimit ?? TimeLimit, () => End(new Answer<T>(AnswerKind.Silence)));
         if (world.Find(address.Urls[0]) is { } peer)
         {
             world.Call(

@@ -145,7 +145,7 @@ internal sealed class HardshipRun(World world, ClientGroup clients)
     /// <summary>Writes one large value.</summary>
     private sealed class BulkWriter(World world, History history, int number, SimMember member, int bytes) : Workload.Client(world, history, number)
     {
-        protected override long NextPatience() => 30 * VirtualTime.Second;
+        protected override long NextTimeout() => 30 * VirtualTime.Second;
 
         protected override Task WorkAsync() =>
             PutAsync(member, Requests.Put("bulk", $"{Number}".PadRight(bytes, '.')));

@@ -57,7 +57,7 @@ internal sealed class Changer(World world, History history, int number) : Client
         }
 
         var caller = Caller.User($"user{Number}", 0, $"principal{Number}").WithComment(comment);
-        var operation = History.Call(Number, request, AnyMember(), patience: null);
+        var operation = History.Call(Number, request, AnyMember(), timeLimit: null);
         while (!IsStopping)
         {
             var answer = await ApplyAsync(request, caller);
@@ -89,7 +89,7 @@ internal sealed class Changer(World world, History history, int number) : Client
 
     private Task<Answer<TxnResponse>> ApplyAsync(ApplyRequest request, Caller caller) => AskAsync(
         AnyMember(), services => services.Changes.ApplyAsync(request, caller, default).AsTask(),
-        NextPatience());
+        NextTimeout());
 
     private async Task ListAsync()
     {

@@ -13,7 +13,7 @@ namespace Kv.Simulation.Workload;
 internal abstract class Client(World world, History history, int number)
 {
     /// <summary>Maximum wait for a response.</summary>
-    private const long Patience = 3 * VirtualTime.Second;
+    private const long TimeLimit = 3 * VirtualTime.Second;
 
     /// <summary>Pause after a refused connection.</summary>
     private const long RefusedPause = VirtualTime.Second / 5;
@@ -38,8 +38,8 @@ internal abstract class Client(World world, History history, int number)
     protected abstract Task WorkAsync();
 
     /// <summary>How long to wait for the next response. Clients allow for the distance between members.</summary>
-    protected virtual long NextPatience() =>
-        Chance.Pick([VirtualTime.Second / 4, VirtualTime.Second, Patience]) + (12 * world.Swarm.PeerDelay);
+    protected virtual long NextTimeout() =>
+        Chance.Pick([VirtualTime.Second / 4, VirtualTime.Second, TimeLimit]) + (12 * world.Swarm.PeerDelay);
 
     protected async Task<Answer<PutResponse>> PutAsync(SimMember member, PutRequest request) =>
         await DoAsync(member, request, (services, token) => services.Kv.PutAsync(request, Caller.Nobody, token).AsTask());
@@ -61,15 +61,15 @@ internal abstract class Client(World world, History history, int number)
     private async Task<Answer<T>> DoAsync<T>(SimMember member, IMessage request, Func<NodeServices, CallToken, Task<T>> query)
         where T : class, IMessage
     {
-        var patience = NextPatience();
+        var timeLimit = NextTimeout();
         var sendsTimeout = Chance.Permille(700);
-        var operation = history.Call(number, request, member, sendsTimeout ? patience : null);
+        var operation = history.Call(number, request, member, sendsTimeout ? timeLimit : null);
         var gone = new CancellationTokenSource();
         var answer = await AskAsync(
             member,
             services => query(
-                services, sendsTimeout ? services.Engine.Store.TokenWithin(TimeSpan.FromTicks(patience), default) : new CallToken(gone.Token)),
-            patience);
+                services, sendsTimeout ? services.Engine.Store.TokenWithin(TimeSpan.FromTicks(timeLimit), default) : new CallToken(gone.Token)),
+            timeLimit);
         if (answer.Kind == AnswerKind.Silence && !sendsTimeout)
         {
             world.Call(Links.Clients, member, isClient: true, _ => CancelAsync(operation, gone), _ => { });
@@ -83,11 +83,11 @@ internal abstract class Client(World world, History history, int number)
     }
 
     protected async Task<Answer<T>> AskAsync<T>(
-        SimMember member, Func<NodeServices, Task<T>> query, long patience = Patience)
+        SimMember member, Func<NodeServices, Task<T>> query, long timeLimit = TimeLimit)
     {
         var done = new TaskCompletionSource<Answer<T>>();
         void End(Answer<T> answer) => world.Clients.Run(() => done.TrySetResult(answer));
-        world.Events.After(patience, () => End(new Answer<T>(AnswerKind.Silence)));
+        world.Events.After(timeLimit, () => End(new Answer<T>(AnswerKind.Silence)));
         world.Call(Links.Clients, member, isClient: true, services => AskServing(services!, query), End);
         var answer = await done.Task;
         if (answer.Kind == AnswerKind.Refused)

@@ -12,9 +12,9 @@ internal sealed class History(EventQueue events)
 
     public List<WatchSession> Watches { get; } = [];
 
-    public Operation Call(int client, IMessage request, SimMember member, long? patience)
+    public Operation Call(int client, IMessage request, SimMember member, long? timeLimit)
     {
-        var operation = new Operation(client, events.Now, request) { Member = member, Patience = patience };
+        var operation = new Operation(client, events.Now, request) { Member = member, TimeLimit = timeLimit };
         Operations.Add(operation);
         return operation;
     }

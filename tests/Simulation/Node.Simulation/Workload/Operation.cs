@@ -10,7 +10,7 @@ internal sealed record Operation(int Client, long Called, IMessage Request)
     public required SimMember Member { get; init; }
 
     /// <summary>The timeout sent to the member; null if there was none.</summary>
-    public long? Patience { get; init; }
+    public long? TimeLimit { get; init; }
 
     /// <summary>When the member received the cancellation; <see cref="long.MaxValue"/> if there was none.</summary>
     public long Cancelled { get; set; } = long.MaxValue;

@@ -22,6 +22,6 @@ internal sealed class SlowDownloads(World world, History history, int number, Si
         }
     }
 
-    private Task<Answer<Deliveries.Delivery>> BeginAsync(long bytes, long patience) =>
-        AskAsync(member, services => services.Loader.BeginStreamAsync(bytes, recipient: null, CancellationToken.None).AsTask(), patience);
+    private Task<Answer<Deliveries.Delivery>> BeginAsync(long bytes, long timeLimit) =>
+        AskAsync(member, services => services.Loader.BeginStreamAsync(bytes, recipient: null, CancellationToken.None).AsTask(), timeLimit);
 }

@@ -15,7 +15,7 @@ internal sealed class SteadyClient(World world, History history, int number, Sim
     private readonly long _election = world.Swarm.ElectionMs * VirtualTime.Millisecond;
     private int _writes;
 
-    protected override long NextPatience() => Math.Max(_election, writeLimit / 3);
+    protected override long NextTimeout() => Math.Max(_election, writeLimit / 3);
 
     protected override async Task WorkAsync()
     {

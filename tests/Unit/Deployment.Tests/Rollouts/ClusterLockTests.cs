@@ -41,7 +41,7 @@ public sealed class ClusterLockTests : RolloutTestBase
     [Fact]
     public void A_restart_is_refused_if_the_previous_holder_of_the_lock_has_left_a_member_down()
     {
-        Cluster.IsPatient = false;
+        Cluster.WaitsForever = false;
         Cluster.Intercept = request =>
         {
             Cluster["c"].IsReady &= request.Path != Grant;
@@ -54,7 +54,7 @@ public sealed class ClusterLockTests : RolloutTestBase
     [Fact]
     public void A_command_that_never_gets_the_lock_does_not_revoke_it()
     {
-        Cluster.IsPatient = false;
+        Cluster.WaitsForever = false;
         RefuseGrants(Taken);
         Assert.StartsWith("Another command", Assert.Throws<RefusalException>(() => Update("b")).Message);
         Assert.Equal(Grant, History);

@@ -40,7 +40,7 @@ public sealed class CompletionTests : RolloutTestBase
     public void Nothing_is_recorded_unless_all_machines_are_ready_members_of_one_cluster(
         int clusterId, bool isReady, string errorId, string text)
     {
-        Cluster.IsPatient = false;
+        Cluster.WaitsForever = false;
         Cluster["a"].Settings = Cluster["a"].Settings.Recovering(true);
         (Cluster["b"].ClusterId, Cluster["b"].IsReady) = (clusterId, isReady);
         var refusal = Assert.Throws<RefusalException>(() => Complete("abc"));

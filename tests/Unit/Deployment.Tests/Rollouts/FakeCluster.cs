@@ -40,7 +40,7 @@ internal sealed class FakeCluster : IConsole, IAsyncDisposable
     public List<string> Lines { get; } = [];
 
     /// <summary>If false, every wait of a rollout gives up after its first attempt.</summary>
-    public bool IsPatient { get; set; } = true;
+    public bool WaitsForever { get; set; } = true;
 
     /// <summary>Changes the cluster while a rollout waits.</summary>
     public Action OnPause { get; set; } = () => { };
@@ -57,7 +57,7 @@ internal sealed class FakeCluster : IConsole, IAsyncDisposable
     /// <summary>Runs a command with sessions to some machines, such as "ab".</summary>
     public Rollout Run(string sessions, Func<ClusterFacts, Plan> plan)
     {
-        var limit = IsPatient ? Never : TimeSpan.Zero;
+        var limit = WaitsForever ? Never : TimeSpan.Zero;
         using var fleet = new Fleet(Name, this, limit) { Grace = limit };
         fleet.Machines.AddRange(sessions.Select(name => this[$"{name}"]).Select((machine, i) =>
             Await(Machine.OpenAsync(machine, i, machine.Address, null, isReadOnly: false))));

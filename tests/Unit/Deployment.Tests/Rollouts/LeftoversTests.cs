@@ -49,7 +49,7 @@ public sealed class LeftoversTests : RolloutTestBase
     [Fact]
     public void A_failed_recovery_names_the_old_data_but_does_not_advise_deleting_it()
     {
-        (Cluster.IsPatient, Cluster["c"].IsReady) = (false, false);
+        (Cluster.WaitsForever, Cluster["c"].IsReady) = (false, false);
         Assert.Throws<RefusalException>(() => Recover(isSalvage: false));
         Assert.Equal(["c: the old data is in /data/old-3."], Cluster.Lines);
     }

@@ -35,7 +35,7 @@ public sealed class MemberChangesTests : RolloutTestBase
     [Fact]
     public void An_update_stops_if_another_member_fails_between_two_restarts()
     {
-        Cluster.IsPatient = false;
+        Cluster.WaitsForever = false;
         Cluster["b"].Steps["BeginUpdate"] = _ => new { IsReady = Cluster["a"].IsReady = false };
         var refusal = Assert.Throws<RefusalException>(() => Update("abc"));
         Assert.Contains("would risk the quorum", refusal.Message);
@@ -75,7 +75,7 @@ public sealed class MemberChangesTests : RolloutTestBase
     [Fact]
     public void An_update_that_never_ends_on_its_machine_stops_the_command()
     {
-        Cluster.IsPatient = false;
+        Cluster.WaitsForever = false;
         Cluster["b"].Steps["EndUpdate"] = _ => new { };
         var failure = Assert.Throws<KvNodeException>(() => Update("abc"));
         Assert.StartsWith("b: the update is still running there.", failure.Message);
@@ -96,7 +96,7 @@ public sealed class MemberChangesTests : RolloutTestBase
     [Fact]
     public void A_removal_that_the_cluster_keeps_refusing_leaves_the_machine_installed()
     {
-        Cluster.IsPatient = false;
+        Cluster.WaitsForever = false;
         Cluster.Intercept = request => request.Path == Removal ? Unhealthy() : null;
         var failure = Assert.Throws<KvNodeException>(() => Remove("abc", "c"));
         Assert.Contains("unhealthy cluster", failure.Message);
@@ -116,7 +116,7 @@ public sealed class MemberChangesTests : RolloutTestBase
     [Fact]
     public void A_removal_is_refused_if_a_member_has_failed_since_the_plan_was_made()
     {
-        Cluster.IsPatient = false;
+        Cluster.WaitsForever = false;
         var refusal = Assert.Throws<RefusalException>(() => Cluster.Run("abc", facts =>
         {
             Cluster["b"].IsReady = false;

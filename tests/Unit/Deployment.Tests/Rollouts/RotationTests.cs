@@ -30,14 +30,14 @@ public sealed class RotationTests : RolloutTestBase
     [Fact]
     public void A_member_that_does_not_load_its_key_stops_the_rotation_and_a_second_run_continues_it()
     {
-        (Cluster.IsPatient, Cluster.OnPause) = (false, () => { });
+        (Cluster.WaitsForever, Cluster.OnPause) = (false, () => { });
         Cluster["a"].LoadedKey = Cluster["b"].LoadedKey = FakeKeys.After("add");
         var refusal = Assert.Throws<RefusalException>(() => Rotate("drop"));
         Assert.StartsWith("c: the member has not loaded the key.", refusal.Message);
         Assert.Equal($"NextKey a; {Copies}", History);
 
         Cluster.Events.Clear();
-        (Cluster.IsPatient, Cluster.OnPause) = (true, LoadOneKey);
+        (Cluster.WaitsForever, Cluster.OnPause) = (true, LoadOneKey);
         Rotate("drop");
         Assert.Equal($"{Copies}; load c; {NextStep}; {NextStep}; {End}", History);
     }

@@ -5,7 +5,7 @@ namespace Fuzz;
 /// <summary>Shortens and simplifies a failing input while the finding remains the same.</summary>
 internal static class Minimizer
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan TimeLimit = TimeSpan.FromSeconds(20);
 
     /// <summary>Returns the shortest input found for which <paramref name="isSame"/> is still true.</summary>
     public static byte[] Shrink(byte[] input, Func<byte[], bool> isSame)
@@ -15,7 +15,7 @@ internal static class Minimizer
         {
             for (var at = input.Length - size; at >= 0; at -= size)
             {
-                if (Stopwatch.GetElapsedTime(started) > Patience)
+                if (Stopwatch.GetElapsedTime(started) > TimeLimit)
                 {
                     return input;
                 }
@@ -29,7 +29,7 @@ internal static class Minimizer
             }
         }
 
-        for (var at = 0; at < input.Length && Stopwatch.GetElapsedTime(started) < Patience; at++)
+        for (var at = 0; at < input.Length && Stopwatch.GetElapsedTime(started) < TimeLimit; at++)
         {
             foreach (var plain in "\0a0"u8)
             {

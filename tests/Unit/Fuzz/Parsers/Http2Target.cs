@@ -90,7 +90,7 @@ internal sealed class Http2Target() : Target("http2")
             PingMinTime = TimeSpan.FromSeconds(1),
             Clock = new FakeTimeProvider(),
             Logger = NullLogger.Instance,
-        }).RunAsync().WaitAsync(Eventually.Patience).GetAwaiter().GetResult();
+        }).RunAsync().WaitAsync(Eventually.TimeLimit).GetAwaiter().GetResult();
         transport.Output.Complete();
         return output.ToArray();
     }

@@ -17,7 +17,7 @@ namespace Fuzz.Parsers;
 /// <summary>A complete node in this process that receives bytes on its ports. It collects the errors in its log.</summary>
 internal sealed class LiveNode : IDisposable
 {
-    private static readonly TimeSpan StartPatience = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan StartTimeout = TimeSpan.FromMinutes(2);
 
     private const int SendTimeoutMs = 2_000;
 
@@ -53,15 +53,15 @@ internal sealed class LiveNode : IDisposable
         MemberId = storage.Identity.MemberId;
         OtherId = storage.State.Members.Select(member => member.Id).FirstOrDefault(id => id != MemberId);
         _parts = new NodeParts(options, NodeTls.Open(options, _loggers.CreateLogger("tls")), storage, new NodeMetrics(), _loggers);
-        using var patience = new CancellationTokenSource(StartPatience);
-        _parts.StartPeersAsync(patience.Token).GetAwaiter().GetResult();
+        using var timeLimit = new CancellationTokenSource(StartTimeout);
+        _parts.StartPeersAsync(timeLimit.Token).GetAwaiter().GetResult();
         _parts.Engine.Start();
         if (isAlone)
         {
-            _parts.Engine.PublishAsync(patience.Token).GetAwaiter().GetResult();
+            _parts.Engine.PublishAsync(timeLimit.Token).GetAwaiter().GetResult();
         }
 
-        _parts.StartClientsAsync(patience.Token).GetAwaiter().GetResult();
+        _parts.StartClientsAsync(timeLimit.Token).GetAwaiter().GetResult();
     }
 
     public ulong ClusterId { get; }
@@ -85,8 +85,8 @@ internal sealed class LiveNode : IDisposable
     /// <param name="port">The port of the node.</param>
     /// <param name="bytes">The bytes to send.</param>
     /// <param name="first">The maximum time until the response begins. Then this side shuts down its direction.</param>
-    /// <param name="patience">The maximum time for the rest.</param>
-    public static byte[] Exchange(int port, byte[] bytes, TimeSpan first, TimeSpan patience)
+    /// <param name="timeLimit">The maximum time for the rest.</param>
+    public static byte[] Exchange(int port, byte[] bytes, TimeSpan first, TimeSpan timeLimit)
     {
         using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
         socket.Connect(IPAddress.Loopback, port);
@@ -102,7 +102,7 @@ internal sealed class LiveNode : IDisposable
                 socket.Shutdown(SocketShutdown.Send);
             }
 
-            while (socket.Poll(patience, SelectMode.SelectRead) && socket.Receive(buffer) is var count and > 0)
+            while (socket.Poll(timeLimit, SelectMode.SelectRead) && socket.Receive(buffer) is var count and > 0)
             {
                 answer.Write(buffer, 0, count);
             }
@@ -116,7 +116,7 @@ internal sealed class LiveNode : IDisposable
     }
 
     /// <summary>Like <see cref="Exchange"/>, but with HTTP/2 over TLS. Closes the sending direction immediately.</summary>
-    public static byte[] ExchangeSecurely(int port, byte[] bytes, TimeSpan patience)
+    public static byte[] ExchangeSecurely(int port, byte[] bytes, TimeSpan timeLimit)
     {
         using var client = new TcpClient(IPAddress.Loopback.ToString(), port)
         {
@@ -134,7 +134,7 @@ internal sealed class LiveNode : IDisposable
                 ApplicationProtocols = [SslApplicationProtocol.Http2],
                 RemoteCertificateValidationCallback = (_, certificate, _, _) => certificate is not null,
             });
-            client.ReceiveTimeout = (int)patience.TotalMilliseconds;
+            client.ReceiveTimeout = (int)timeLimit.TotalMilliseconds;
             stream.Write(bytes);
             stream.ShutdownAsync().GetAwaiter().GetResult();
             stream.CopyTo(answer);

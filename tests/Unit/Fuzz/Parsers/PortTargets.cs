@@ -13,16 +13,16 @@ internal abstract class PortTarget : Target, IDisposable
 
     private const string LengthHeader = "Content-Length:";
 
-    private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(150);
+    private static readonly TimeSpan TimeLimit = TimeSpan.FromMilliseconds(150);
 
     /// <summary>The timeout for the start of the response to a complete request.</summary>
-    private static readonly TimeSpan WholePatience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan WholeTimeout = TimeSpan.FromSeconds(1);
 
     /// <summary>The timeout for the start of the response to a request that may be incomplete.</summary>
-    private static readonly TimeSpan PartPatience = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan PartTimeout = TimeSpan.FromMilliseconds(20);
 
     /// <summary>The timeout for a node that has just started.</summary>
-    private static readonly TimeSpan WarmUpPatience = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan WarmUpTimeout = TimeSpan.FromSeconds(20);
 
     private readonly bool _isAlone;
     private readonly bool _isSecure;
@@ -59,7 +59,7 @@ internal abstract class PortTarget : Target, IDisposable
                 _inputs = 0;
                 foreach (var input in Corpus())
                 {
-                    Exchange(_node, Prepare(_node, input), WarmUpPatience);
+                    Exchange(_node, Prepare(_node, input), WarmUpTimeout);
                 }
             }
 
@@ -72,7 +72,7 @@ internal abstract class PortTarget : Target, IDisposable
         var node = Node;
         _inputs++;
         var sent = Prepare(node, input);
-        var bytes = Exchange(node, sent, IsWhole(sent) ? WholePatience : PartPatience);
+        var bytes = Exchange(node, sent, IsWhole(sent) ? WholeTimeout : PartTimeout);
         var answer = Encoding.Latin1.GetString(bytes);
         var error = node.TakeError();
         OracleException.Require(error is null, $"the node logged an error: {error}");
@@ -114,8 +114,8 @@ internal abstract class PortTarget : Target, IDisposable
     protected virtual byte[] Prepare(LiveNode node, byte[] input) => input;
 
     private byte[] Exchange(LiveNode node, byte[] bytes, TimeSpan first) => _isSecure
-        ? LiveNode.ExchangeSecurely(PortOf(node), bytes, Patience)
-        : LiveNode.Exchange(PortOf(node), bytes, first, Patience);
+        ? LiveNode.ExchangeSecurely(PortOf(node), bytes, TimeLimit)
+        : LiveNode.Exchange(PortOf(node), bytes, first, TimeLimit);
 
     private static (string Head, string Body) Split(string request)
     {

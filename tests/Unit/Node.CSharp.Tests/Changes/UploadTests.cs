@@ -107,7 +107,7 @@ public sealed class UploadTests
 
     private static async Task<string> ReadErrorAsync(TcpClient client)
     {
-        using var limit = new CancellationTokenSource(Eventually.Patience);
+        using var limit = new CancellationTokenSource(Eventually.TimeLimit);
         var (text, piece) = ("", new byte[1024]);
         while (!text.Contains('}', StringComparison.Ordinal))
         {

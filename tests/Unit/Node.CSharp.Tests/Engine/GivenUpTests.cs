@@ -47,7 +47,7 @@ public sealed class GivenUpTests
     [Theory]
     [InlineData(1, 1)]
     [InlineData(30, 2)]
-    public async Task A_write_on_its_way_to_the_leader_is_taken_only_while_its_caller_waits(int patience, long version)
+    public async Task A_write_on_its_way_to_the_leader_is_taken_only_while_its_caller_waits(int timeLimit, long version)
     {
         await using var cluster = new EngineCluster(3);
         var leader = await cluster.LeaderAsync();
@@ -56,7 +56,7 @@ public sealed class GivenUpTests
 
         var messages = new ConcurrentQueue<Message>();
         cluster.HeldUp = messages;
-        _ = Put(follower, new CallToken(default).Within(TimeSpan.FromSeconds(patience), cluster.Clock));
+        _ = Put(follower, new CallToken(default).Within(TimeSpan.FromSeconds(timeLimit), cluster.Clock));
         await Eventually.Holds(() => messages.Any(message => message.Body.IsPropose), "the follower passes the proposal on");
         cluster.HeldUp = null;
         await cluster.PassAsync(TimeSpan.FromSeconds(1));

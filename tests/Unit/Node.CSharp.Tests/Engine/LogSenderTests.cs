@@ -89,7 +89,7 @@ public sealed class LogSenderTests : IDisposable
         var transfer = sender.Begin(new PeerAddress(2, []), term: 2);
         transfer.Pin.Index = kept;
 
-        await sender.SendAsync(transfer).WaitAsync(Eventually.Patience);
+        await sender.SendAsync(transfer).WaitAsync(Eventually.TimeLimit);
 
         Assert.Equal(requests, follower.Requests);
     }

@@ -85,8 +85,8 @@ public sealed class ReadGateTests
         reads.FailAll(EtcdErrors.Stopped);
         var later = reads.JoinAsync(resumesInline: true);
 
-        await Assert.ThrowsAsync<EtcdException>(() => earlier.WaitAsync(Eventually.Patience));
-        await Assert.ThrowsAsync<EtcdException>(() => later.WaitAsync(Eventually.Patience));
+        await Assert.ThrowsAsync<EtcdException>(() => earlier.WaitAsync(Eventually.TimeLimit));
+        await Assert.ThrowsAsync<EtcdException>(() => later.WaitAsync(Eventually.TimeLimit));
     }
 
     [Fact]

@@ -11,7 +11,7 @@ public sealed class StaleProposalsTests
     [Fact]
     public async Task A_write_fails_with_its_leader_but_not_when_that_was_only_silent()
     {
-        var proposals = new ProposalTable(HostServices.OfProcess, Eventually.Patience);
+        var proposals = new ProposalTable(HostServices.OfProcess, Eventually.TimeLimit);
         var stale = new StaleProposals(proposals);
         stale.OnLeader(term: 3, untouched: []);
         var write = proposals.Open(default, out _).Task.AsTask();

@@ -18,7 +18,7 @@ public sealed class UnknownCommandTests
         node.Engine.PeerHandler.Received(
             new Message(2, node.Engine.Context.MemberId, 0, MessageBody.NewPropose(EntryKind.Normal, [command], [])));
 
-        var fault = await node.Engine.Fault.WaitAsync(RunningNode.Patience);
+        var fault = await node.Engine.Fault.WaitAsync(RunningNode.TimeLimit);
         Assert.Contains("upgrade kvnode", fault.Message, StringComparison.Ordinal);
         Assert.True(node.Engine.Store.State.AppliedIndex < node.Engine.Raft.State.Status.Commit);
     }

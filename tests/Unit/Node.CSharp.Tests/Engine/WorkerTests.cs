@@ -8,7 +8,7 @@ namespace Kv.Node.Tests.Engine;
 
 public sealed class WorkerTests
 {
-    private static readonly TimeSpan Patience = Eventually.Patience;
+    private static readonly TimeSpan TimeLimit = Eventually.TimeLimit;
 
     [Fact]
     public void Idle_work_runs_inline_and_else_on_its_thread()
@@ -72,19 +72,19 @@ public sealed class WorkerTests
         work.OnRun = () =>
         {
             inside.Set();
-            Assert.True(goOn.Wait(Patience));
+            Assert.True(goOn.Wait(TimeLimit));
         };
         var inline = new Thread(() => work.Put(runInline: true));
         inline.Start();
-        Assert.True(inside.Wait(Patience));
+        Assert.True(inside.Wait(TimeLimit));
         var stopper = new Thread(worker.Dispose);
 
         stopper.Start();
         Assert.False(stopper.Join(TimeSpan.Zero));
         goOn.Set();
 
-        Assert.True(stopper.Join(Patience));
-        Assert.True(inline.Join(Patience));
+        Assert.True(stopper.Join(TimeLimit));
+        Assert.True(inline.Join(TimeLimit));
         Assert.Equal((1, false), (work.Done, work.Overlapped));
     }
 
@@ -98,7 +98,7 @@ public sealed class WorkerTests
         work.WaitUntilOpen();
 
         work.Put(runInline);
-        Assert.True(SpinWait.SpinUntil(() => !work.Faults.IsEmpty, Patience));
+        Assert.True(SpinWait.SpinUntil(() => !work.Faults.IsEmpty, TimeLimit));
         work.Put(runInline: true);
         work.Put(runInline: false);
         worker.Dispose();
@@ -156,9 +156,9 @@ public sealed class WorkerTests
             Put(runInline: true);
         }
 
-        public void WaitUntilOpen() => Assert.True(SpinWait.SpinUntil(() => Signal.IsIdle, Patience));
+        public void WaitUntilOpen() => Assert.True(SpinWait.SpinUntil(() => Signal.IsIdle, TimeLimit));
 
-        public void WaitFor(int count) => Assert.True(SpinWait.SpinUntil(() => _done >= count, Patience));
+        public void WaitFor(int count) => Assert.True(SpinWait.SpinUntil(() => _done >= count, TimeLimit));
 
         public void RunOnce()
         {

@@ -43,7 +43,7 @@ public sealed class ServerStreamRpcTests(NodeFixture fixture) : IClassFixture<No
         DeferredWork.Within(_ => serving = rpc.ServeAsync(
             new OneRequest(), new CallOrigin(new NoMetadata(), IsGateway: false), CancellationToken.None), null);
 
-        await serving!.WaitAsync(Eventually.Patience);
+        await serving!.WaitAsync(Eventually.TimeLimit);
         Assert.False(await isSocketThread.Task);
     }
 

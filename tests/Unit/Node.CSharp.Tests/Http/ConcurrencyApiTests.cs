@@ -80,7 +80,7 @@ public sealed class ConcurrencyApiTests(NodeFixture fixture) : IClassFixture<Nod
             await engine.PutAsync("x");
             await engine.Store.ProposeOwnAsync(Command.NewCompact(engine.Store.State.Revision), default);
         });
-        using var ending = new CancellationTokenSource(RunningNode.Patience);
+        using var ending = new CancellationTokenSource(RunningNode.TimeLimit);
         var observing = new ElectionCalls(
             engine.Store, null!, hub, null!, null!, new ResponseHeaders(engine.Store, engine.Context, engine.Leadership), loader).ObserveAsync(
             new LeaderRequest { Name = Text("throne") }, observer, CallIdentity.Node, ending.Token);

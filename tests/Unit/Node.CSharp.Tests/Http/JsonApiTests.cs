@@ -175,7 +175,7 @@ public sealed class JsonApiTests(NodeFixture fixture) : IClassFixture<NodeFixtur
 
     private static async Task<string> ReadLineAsync(StreamReader lines)
     {
-        using var patience = new CancellationTokenSource(RunningNode.Patience);
-        return await lines.ReadLineAsync(patience.Token) ?? throw new EndOfStreamException();
+        using var timeLimit = new CancellationTokenSource(RunningNode.TimeLimit);
+        return await lines.ReadLineAsync(timeLimit.Token) ?? throw new EndOfStreamException();
     }
 }

@@ -13,7 +13,7 @@ internal static class Rpc
         node.Channel.CreateCallInvoker().AsyncUnaryCall(
             Of<TRequest, TResponse>(MethodType.Unary, service, method),
             null,
-            new CallOptions(headers, DateTime.UtcNow + RunningNode.Patience),
+            new CallOptions(headers, DateTime.UtcNow + RunningNode.TimeLimit),
             request).ResponseAsync;
 
     public static AsyncDuplexStreamingCall<TRequest, TResponse> Open<TRequest, TResponse>(
@@ -23,7 +23,7 @@ internal static class Rpc
         node.Channel.CreateCallInvoker().AsyncDuplexStreamingCall(
             Of<TRequest, TResponse>(MethodType.DuplexStreaming, service, method),
             null,
-            new CallOptions(headers, DateTime.UtcNow + RunningNode.Patience));
+            new CallOptions(headers, DateTime.UtcNow + RunningNode.TimeLimit));
 
     public static AsyncServerStreamingCall<TResponse> Read<TRequest, TResponse>(
         this RunningNode node, string service, string method, TRequest request)
@@ -32,7 +32,7 @@ internal static class Rpc
         node.Channel.CreateCallInvoker().AsyncServerStreamingCall(
             Of<TRequest, TResponse>(MethodType.ServerStreaming, service, method),
             null,
-            new CallOptions(deadline: DateTime.UtcNow + RunningNode.Patience),
+            new CallOptions(deadline: DateTime.UtcNow + RunningNode.TimeLimit),
             request);
 
     /// <summary>Adds the package etcdserverpb to service names without a package.</summary>

@@ -15,7 +15,7 @@ namespace Kv.Node.Tests.Http;
 /// <summary>A complete node in this process, with free ports and its own directory.</summary>
 internal sealed class RunningNode : IAsyncDisposable
 {
-    public static readonly TimeSpan Patience = Eventually.Patience;
+    public static readonly TimeSpan TimeLimit = Eventually.TimeLimit;
 
     /// <summary>All values move to small files immediately, so that every test of the API also reads from disk.</summary>
     private static readonly ValueOptions ValuesOnDisk = new()
@@ -36,7 +36,7 @@ internal sealed class RunningNode : IAsyncDisposable
         _directory = directory;
         _parts = parts;
         var url = new Uri(parts.ClientAddresses);
-        Http = new HttpClient { BaseAddress = url, Timeout = Patience };
+        Http = new HttpClient { BaseAddress = url, Timeout = TimeLimit };
         Channel = GrpcChannel.ForAddress(url, new GrpcChannelOptions { MaxReceiveMessageSize = null });
     }
 
@@ -73,21 +73,21 @@ internal sealed class RunningNode : IAsyncDisposable
             values: ValuesOnDisk);
         storage.Backup = backup;
         var parts = new NodeParts(options, NodeTls.None, storage, new NodeMetrics(), NullLoggerFactory.Instance);
-        using var patience = new CancellationTokenSource(Patience);
-        await parts.StartPeersAsync(patience.Token);
+        using var timeLimit = new CancellationTokenSource(TimeLimit);
+        await parts.StartPeersAsync(timeLimit.Token);
         parts.Engine.Start();
         if (hasQuorum)
         {
-            await parts.Engine.PublishAsync(patience.Token);
+            await parts.Engine.PublishAsync(timeLimit.Token);
         }
 
         if (beforeClients is not null)
         {
-            await parts.StartMonitoringAsync(patience.Token);
+            await parts.StartMonitoringAsync(timeLimit.Token);
             await beforeClients(parts.MonitoringAddresses.Single());
         }
 
-        await parts.StartClientsAsync(patience.Token);
+        await parts.StartClientsAsync(timeLimit.Token);
         return new RunningNode(directory, parts);
     }
 
@@ -106,13 +106,13 @@ internal sealed class RunningNode : IAsyncDisposable
         return ((int)response.StatusCode, await response.Content.ReadAsStringAsync());
     }
 
-    public Task StopClientsAsync() => _parts.StopClientsAsync(new CancellationTokenSource(Patience).Token);
+    public Task StopClientsAsync() => _parts.StopClientsAsync(new CancellationTokenSource(TimeLimit).Token);
 
     public async ValueTask DisposeAsync()
     {
         Channel.Dispose();
         Http.Dispose();
-        await _parts.DisposeAsync().AsTask().WaitAsync(Patience);
+        await _parts.DisposeAsync().AsTask().WaitAsync(TimeLimit);
         _directory.Delete(recursive: true);
     }
 }

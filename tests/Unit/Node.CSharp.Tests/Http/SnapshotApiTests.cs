@@ -68,7 +68,7 @@ public sealed class SnapshotApiTests(NodeFixture fixture) : IClassFixture<NodeFi
         Assert.True(await call.ResponseStream.MoveNext(CancellationToken.None));
         call.Dispose();
         var metrics = "";
-        var deadline = DateTime.UtcNow + RunningNode.Patience;
+        var deadline = DateTime.UtcNow + RunningNode.TimeLimit;
         while (!metrics.Contains(
             "grpc_server_handled_total{grpc_code=\"Canceled\",grpc_method=\"Snapshot\","
             + "grpc_service=\"etcdserverpb.Maintenance\",grpc_type=\"server_stream\"}",

@@ -99,7 +99,7 @@ public sealed class WebSocketTests(NodeFixture fixture) : IClassFixture<NodeFixt
         await Assert.ThrowsAsync<WebSocketException>(() => ConnectAsync("v3/no/such"));
     }
 
-    private static CancellationToken Limit() => new CancellationTokenSource(RunningNode.Patience).Token;
+    private static CancellationToken Limit() => new CancellationTokenSource(RunningNode.TimeLimit).Token;
 
     private static Task SendAsync(ClientWebSocket socket, string json) =>
         socket.SendAsync(Encoding.UTF8.GetBytes(json), WebSocketMessageType.Text, endOfMessage: true, Limit());

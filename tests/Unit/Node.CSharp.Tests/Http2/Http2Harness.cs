@@ -57,7 +57,7 @@ internal sealed class Http2Harness : IAsyncDisposable, IConnectionLifetimeNotifi
 {
     public const int MessageBytesMax = 100_000;
 
-    private static readonly TimeSpan Patience = Eventually.Patience;
+    private static readonly TimeSpan TimeLimit = Eventually.TimeLimit;
 
     private readonly Pipe _requests = new(new PipeOptions(
         readerScheduler: PipeScheduler.Inline, pauseWriterThreshold: 0, useSynchronizationContext: false));
@@ -151,7 +151,7 @@ internal sealed class Http2Harness : IAsyncDisposable, IConnectionLifetimeNotifi
     /// <summary>Reads the next frame for the client, and answers pings; null at the end of the connection.</summary>
     public async Task<Received?> TryNextAsync()
     {
-        while (await _replies.Reader.ReadFrameAsync().WaitAsync(Patience) is { } next)
+        while (await _replies.Reader.ReadFrameAsync().WaitAsync(TimeLimit) is { } next)
         {
             if (next.Frame.Type != FrameType.Ping || next.Frame.Has(FrameFlags.Ack) || !IsAlive)
             {
@@ -232,7 +232,7 @@ internal sealed class Http2Harness : IAsyncDisposable, IConnectionLifetimeNotifi
     public async ValueTask DisposeAsync()
     {
         EndClient();
-        await Running.WaitAsync(Patience);
+        await Running.WaitAsync(TimeLimit);
     }
 
     /// <summary>Creates a decoder for headers.</summary>

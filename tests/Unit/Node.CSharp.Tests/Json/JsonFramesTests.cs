@@ -33,7 +33,7 @@ public sealed class JsonFramesTests
         await pipe.Writer.WriteAsync("}"u8.ToArray());
         await pipe.Writer.CompleteAsync();
 
-        Assert.Equal(["{}"], await reading.WaitAsync(Eventually.Patience));
+        Assert.Equal(["{}"], await reading.WaitAsync(Eventually.TimeLimit));
     }
 
     [Fact]

@@ -19,7 +19,7 @@ namespace Kv.Node.Tests.Leases;
 internal sealed class EngineCluster : IAsyncDisposable
 {
     /// <summary>How long real threads may take to complete pending work.</summary>
-    private static readonly TimeSpan Patience = Eventually.Patience;
+    private static readonly TimeSpan TimeLimit = Eventually.TimeLimit;
 
     private readonly DirectoryInfo _directory = System.IO.Directory.CreateTempSubdirectory("kv-engines-");
     private readonly NodeOptions[] _options;
@@ -97,7 +97,7 @@ internal sealed class EngineCluster : IAsyncDisposable
         // A start does the same. Otherwise the timer would add this entry to the log in the middle of a test.
         if (Engines.Length == 1)
         {
-            await leader!.ChangeSupport.TryEnableAsync(default).WaitAsync(Patience);
+            await leader!.ChangeSupport.TryEnableAsync(default).WaitAsync(TimeLimit);
         }
 
         return leader!;
@@ -118,10 +118,10 @@ internal sealed class EngineCluster : IAsyncDisposable
     /// <summary>Lets time pass until the condition holds.</summary>
     public async Task PassUntilAsync(Func<bool> condition)
     {
-        using var patience = new CancellationTokenSource(Patience);
+        using var timeLimit = new CancellationTokenSource(TimeLimit);
         while (!condition())
         {
-            patience.Token.ThrowIfCancellationRequested();
+            timeLimit.Token.ThrowIfCancellationRequested();
             Clock.Advance(_step);
             await SettleAsync();
         }
@@ -154,10 +154,10 @@ internal sealed class EngineCluster : IAsyncDisposable
     {
         var leader = Array.Find(
             Engines, engine => engine is not null && engine.Leadership.Leader == engine.Context.MemberId && !Cut.Contains(engine.Context.MemberId));
-        using var patience = new CancellationTokenSource(Patience);
+        using var timeLimit = new CancellationTokenSource(TimeLimit);
         do
         {
-            await Task.Delay(1, patience.Token);
+            await Task.Delay(1, timeLimit.Token);
         }
         while (!Threads.All(threads => threads.IsIdle));
 

@@ -88,7 +88,7 @@ public sealed class LeaseKeeperTests
         cluster.Threads[cluster.IndexOf(leader)].HangLog();
 
         await follower.PutAsync("k");
-        Assert.Equal(10, await leader.RenewAsync(1).WaitAsync(Eventually.Patience));
+        Assert.Equal(10, await leader.RenewAsync(1).WaitAsync(Eventually.TimeLimit));
 
         await follower.Store.ProposeOwnAsync(Command.NewLeaseRevoke(1), default);
         var renewal = leader.RenewAsync(1);

@@ -18,7 +18,7 @@ public sealed class RenewalBatchesTests
         await responses.Writer.WriteAsync([60]);
         await responses.Writer.WriteAsync([0]);
 
-        Assert.Equal(60, await earlier.WaitAsync(Eventually.Patience));
-        Assert.Equal(0, await later.WaitAsync(Eventually.Patience));
+        Assert.Equal(60, await earlier.WaitAsync(Eventually.TimeLimit));
+        Assert.Equal(0, await later.WaitAsync(Eventually.TimeLimit));
     }
 }

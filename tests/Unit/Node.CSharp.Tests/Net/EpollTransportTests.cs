@@ -50,8 +50,8 @@ public sealed class EpollTransportTests : IAsyncLifetime
         var received = new MemoryStream();
         await new NetworkStream(client).CopyToAsync(received);
 
-        await sending.WaitAsync(Eventually.Patience);
-        await echoing.WaitAsync(Eventually.Patience);
+        await sending.WaitAsync(Eventually.TimeLimit);
+        await echoing.WaitAsync(Eventually.TimeLimit);
         Assert.True(received.ToArray().AsSpan().SequenceEqual(sent));
     }
 
@@ -64,7 +64,7 @@ public sealed class EpollTransportTests : IAsyncLifetime
             client.Send([1, 2, 3]);
             client.Dispose();
 
-            Assert.Equal(3, await CountAsync(server.Transport.Input).WaitAsync(Eventually.Patience));
+            Assert.Equal(3, await CountAsync(server.Transport.Input).WaitAsync(Eventually.TimeLimit));
             await server.DisposeAsync();
         }
     }
@@ -81,7 +81,7 @@ public sealed class EpollTransportTests : IAsyncLifetime
             client.Send([3], SocketFlags.OutOfBand);
             client.Send([4, 5]);
 
-            var read = await server.Transport.Input.ReadAtLeastAsync(4).AsTask().WaitAsync(Eventually.Patience);
+            var read = await server.Transport.Input.ReadAtLeastAsync(4).AsTask().WaitAsync(Eventually.TimeLimit);
             Assert.Equal([1, 2, 4, 5], read.Buffer.ToArray());
             client.Dispose();
             await server.DisposeAsync();
@@ -97,7 +97,7 @@ public sealed class EpollTransportTests : IAsyncLifetime
 
         client.Dispose();
 
-        await left.Task.WaitAsync(Eventually.Patience);
+        await left.Task.WaitAsync(Eventually.TimeLimit);
         await server.DisposeAsync();
     }
 
@@ -109,7 +109,7 @@ public sealed class EpollTransportTests : IAsyncLifetime
 
         client.Close(timeout: 0);
 
-        await Assert.ThrowsAsync<ConnectionResetException>(() => reading.WaitAsync(Eventually.Patience));
+        await Assert.ThrowsAsync<ConnectionResetException>(() => reading.WaitAsync(Eventually.TimeLimit));
         await Eventually.Holds(async () => (await server.Transport.Output.WriteAsync(new byte[100])).IsCompleted, "the end");
         await server.DisposeAsync();
     }
@@ -121,7 +121,7 @@ public sealed class EpollTransportTests : IAsyncLifetime
         client.Close(timeout: 0);
         await Eventually.Holds(async () => (await server.Transport.Output.WriteAsync(new byte[100])).IsCompleted, "the end");
 
-        await Assert.ThrowsAsync<ConnectionResetException>(() => server.Transport.Input.ReadAsync().AsTask().WaitAsync(Eventually.Patience));
+        await Assert.ThrowsAsync<ConnectionResetException>(() => server.Transport.Input.ReadAsync().AsTask().WaitAsync(Eventually.TimeLimit));
         await server.DisposeAsync();
     }
 
@@ -133,7 +133,7 @@ public sealed class EpollTransportTests : IAsyncLifetime
 
         server.Abort(new ConnectionAbortedException("enough"));
 
-        Assert.Equal("enough", (await Assert.ThrowsAsync<ConnectionAbortedException>(() => reading.WaitAsync(Eventually.Patience))).Message);
+        Assert.Equal("enough", (await Assert.ThrowsAsync<ConnectionAbortedException>(() => reading.WaitAsync(Eventually.TimeLimit))).Message);
         await server.DisposeAsync();
         Assert.Equal(SocketError.ConnectionReset, Assert.Throws<SocketException>(() => client.Receive(new byte[1])).SocketErrorCode);
     }
@@ -146,7 +146,7 @@ public sealed class EpollTransportTests : IAsyncLifetime
         await server.DisposeAsync();
 
         var received = new MemoryStream();
-        await new NetworkStream(client).CopyToAsync(received).WaitAsync(Eventually.Patience);
+        await new NetworkStream(client).CopyToAsync(received).WaitAsync(Eventually.TimeLimit);
 
         Assert.Equal(50_000, received.Length);
     }
@@ -158,7 +158,7 @@ public sealed class EpollTransportTests : IAsyncLifetime
 
         await _listener.UnbindAsync();
 
-        Assert.Null(await accepting.WaitAsync(Eventually.Patience));
+        Assert.Null(await accepting.WaitAsync(Eventually.TimeLimit));
     }
 
     private static async Task EchoAsync(ConnectionContext server)

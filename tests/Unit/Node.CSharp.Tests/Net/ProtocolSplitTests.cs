@@ -19,7 +19,7 @@ namespace Kv.Node.Tests.Net;
 /// shutdown.</summary>
 public sealed class ProtocolSplitTests
 {
-    private static readonly TimeSpan Patience = Eventually.Patience;
+    private static readonly TimeSpan TimeLimit = Eventually.TimeLimit;
 
     private static readonly byte[] SimpleGet = "GET / HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n"u8.ToArray();
 
@@ -97,9 +97,9 @@ public sealed class ProtocolSplitTests
         Assert.StartsWith("HTTP/1.1 200", await response, StringComparison.Ordinal);
 
         // The connection releases its slot shortly after its protocol was detected.
-        using var patience = new CancellationTokenSource(Patience);
+        using var timeLimit = new CancellationTokenSource(TimeLimit);
         var answer = "";
-        while (answer.Length == 0 && !patience.IsCancellationRequested)
+        while (answer.Length == 0 && !timeLimit.IsCancellationRequested)
         {
             answer = await GetAsync(server);
         }
@@ -113,7 +113,7 @@ public sealed class ProtocolSplitTests
         var server = await Server.StartAsync();
         var address = server.Address;
         using var socket = await server.ConnectAsync();
-        await server.DisposeAsync().AsTask().WaitAsync(Patience);
+        await server.DisposeAsync().AsTask().WaitAsync(TimeLimit);
 
         Assert.Equal("", await ReadAllAsync(socket));
         using var again = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
@@ -148,13 +148,13 @@ public sealed class ProtocolSplitTests
 
     private static async Task<string> ReadAllAsync(Socket socket)
     {
-        using var patience = new CancellationTokenSource(Patience);
+        using var timeLimit = new CancellationTokenSource(TimeLimit);
         var text = new StringBuilder();
         var buffer = new byte[4096];
         try
         {
             int count;
-            while ((count = await socket.ReceiveAsync(buffer, patience.Token)) > 0)
+            while ((count = await socket.ReceiveAsync(buffer, timeLimit.Token)) > 0)
             {
                 text.Append(Encoding.ASCII.GetString(buffer, 0, count));
             }

@@ -15,7 +15,7 @@ public sealed class OddSettingsTests : IDisposable
     private const int Seed = 23;
 
     /// <summary>A node that is not ready after this time is considered to hang.</summary>
-    private static readonly TimeSpan Patience = Eventually.Patience;
+    private static readonly TimeSpan TimeLimit = Eventually.TimeLimit;
 
     private static readonly string[] Odd =
     [
@@ -110,8 +110,8 @@ public sealed class OddSettingsTests : IDisposable
         var running = NodeHost.RunAsync(loaded, stop);
         var log = loaded.Options.LogOutputs[0];
         var isReady = false;
-        using var patience = new CancellationTokenSource(Patience);
-        while (!running.IsCompleted && !isReady && !patience.IsCancellationRequested)
+        using var timeLimit = new CancellationTokenSource(TimeLimit);
+        while (!running.IsCompleted && !isReady && !timeLimit.IsCancellationRequested)
         {
             await Task.Delay(20);
             isReady = File.Exists(log) && (await ReadAsync(log)).Contains("ready to serve", StringComparison.Ordinal);

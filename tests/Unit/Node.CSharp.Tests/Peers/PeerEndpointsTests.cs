@@ -33,7 +33,7 @@ public sealed class PeerEndpointsTests
             },
         };
         await b.ServeAsync();
-        var options = b.Options with { MemberId = 1, WriteTimeout = Eventually.Patience };
+        var options = b.Options with { MemberId = 1, WriteTimeout = Eventually.TimeLimit };
         using var prober = new RoundTripProber(options);
         using var client = TestMember.Client(shared: prober.Client);
 
@@ -120,7 +120,7 @@ public sealed class PeerEndpointsTests
             await forever.Task;
         });
 
-        await Assert.ThrowsAsync<HttpRequestException>(() => exchange.Response.WaitAsync(Eventually.Patience));
+        await Assert.ThrowsAsync<HttpRequestException>(() => exchange.Response.WaitAsync(Eventually.TimeLimit));
 
         forever.SetResult();
         Assert.Equal(1UL, (await b.Handler.NextMessageAsync()).From);
@@ -134,7 +134,7 @@ public sealed class PeerEndpointsTests
         await using var b = await TestMember.StartAsync(2);
         using var exchange = new Exchange(b, stream => stream.WriteAsync(FrameOf(from: 1, to: 2)).AsTask());
 
-        using var response = await exchange.Response.WaitAsync(Eventually.Patience);
+        using var response = await exchange.Response.WaitAsync(Eventually.TimeLimit);
 
         Assert.Equal(HttpStatusCode.NoContent, response.StatusCode);
         Assert.Equal(1, b.Handler.WaitingMessages);
@@ -146,7 +146,7 @@ public sealed class PeerEndpointsTests
         await using var b = await TestMember.StartAsync(2);
         using var exchange = new Exchange(b, stream => stream.WriteAsync(FrameOf(from: 1, to: 2).AsMemory(0, 10)).AsTask());
 
-        await Assert.ThrowsAsync<HttpRequestException>(() => exchange.Response.WaitAsync(Eventually.Patience));
+        await Assert.ThrowsAsync<HttpRequestException>(() => exchange.Response.WaitAsync(Eventually.TimeLimit));
 
         Assert.Equal(0, b.Handler.WaitingMessages);
     }
@@ -158,7 +158,7 @@ public sealed class PeerEndpointsTests
         var forever = new TaskCompletionSource();
         using var exchange = new Exchange(b, _ => forever.Task);
 
-        await Assert.ThrowsAsync<HttpRequestException>(() => exchange.Response.WaitAsync(Eventually.Patience));
+        await Assert.ThrowsAsync<HttpRequestException>(() => exchange.Response.WaitAsync(Eventually.TimeLimit));
 
         forever.SetResult();
         Assert.Equal(1, b.StreamsOpened);
@@ -178,12 +178,12 @@ public sealed class PeerEndpointsTests
             await forever.Task;
         });
 
-        await Assert.ThrowsAsync<HttpRequestException>(() => first.Response.WaitAsync(Eventually.Patience));
+        await Assert.ThrowsAsync<HttpRequestException>(() => first.Response.WaitAsync(Eventually.TimeLimit));
 
         Assert.Equal(1UL, (await b.Handler.NextMessageAsync()).From);
         Assert.False(second.Response.IsCompleted);
         forever.SetResult();
-        using var response = await second.Response.WaitAsync(Eventually.Patience);
+        using var response = await second.Response.WaitAsync(Eventually.TimeLimit);
         Assert.Equal(HttpStatusCode.NoContent, response.StatusCode);
     }
 
@@ -197,9 +197,9 @@ public sealed class PeerEndpointsTests
 
         b.BeginStopping();
 
-        await Assert.ThrowsAsync<HttpRequestException>(() => open.Response.WaitAsync(Eventually.Patience));
+        await Assert.ThrowsAsync<HttpRequestException>(() => open.Response.WaitAsync(Eventually.TimeLimit));
         using var late = new Exchange(b, _ => forever.Task);
-        using var response = await late.Response.WaitAsync(Eventually.Patience);
+        using var response = await late.Response.WaitAsync(Eventually.TimeLimit);
         Assert.Equal(HttpStatusCode.ServiceUnavailable, response.StatusCode);
         Assert.Equal(1, b.StreamsOpened);
         forever.SetResult();
@@ -251,13 +251,13 @@ public sealed class PeerEndpointsTests
         b.Members = [new Member(3, "m3", ["http://h3:2380"], [], true)];
         using var client = TestMember.Client(id: 0, cluster: 0);
 
-        var patience = TimeSpan.FromSeconds(20);
+        var timeLimit = TimeSpan.FromSeconds(20);
         var failures = new ConcurrentQueue<(Uri, string)>();
         void OnFailure(Uri url, string reason) => failures.Enqueue((url, reason));
         var dead = TestMember.DeadUrl();
-        var answers = await client.FindClustersAsync([dead, b.Url], patience, OnFailure, CancellationToken.None);
+        var answers = await client.FindClustersAsync([dead, b.Url], timeLimit, OnFailure, CancellationToken.None);
         Assert.Equal([(dead, new SocketException((int)SocketError.ConnectionRefused).Message)], failures);
-        var nobody = await client.FindClustersAsync([dead], patience, OnFailure, CancellationToken.None);
+        var nobody = await client.FindClustersAsync([dead], timeLimit, OnFailure, CancellationToken.None);
 
         var cluster = Assert.Single(answers);
         Assert.Equal((b.Url, 0xc1UL), (cluster.Url, cluster.ClusterId));

@@ -54,7 +54,7 @@ public sealed class PeerReleaseTests
     private static async Task<(HttpStatusCode, string)> OpenStreamAsync(TestMember sender, string? header)
     {
         await using var receiver =
-            await TestMember.StartAsync(2, options => options with { WriteTimeout = Eventually.Patience });
+            await TestMember.StartAsync(2, options => options with { WriteTimeout = Eventually.TimeLimit });
         receiver.Members = [new Member(1, "m1", [sender.Url.OriginalString], [], false)];
         using var request =
             PeerHttp.CreateRequest(HttpMethod.Post, receiver.Url, PeerPaths.Stream, sender.Options, 2);

@@ -68,7 +68,7 @@ public sealed class PeerTransportTests
                 }
 
                 await (await http.Features.GetRequiredFeature<IHttpUpgradeFeature>().UpgradeAsync()).ReadExactlyAsync(new byte[1]);
-                await finished.Task.WaitAsync(Eventually.Patience);
+                await finished.Task.WaitAsync(Eventually.TimeLimit);
                 http.Abort();
             },
         };
@@ -466,11 +466,11 @@ public sealed class PeerTransportTests
         a.Transport.SetPeers([b.Address]);
         await Eventually.Holds(() => b.StreamsOpened == 1, "a stream");
 
-        await b.StopServingAsync().WaitAsync(Eventually.Patience);
+        await b.StopServingAsync().WaitAsync(Eventually.TimeLimit);
         Assert.Equal(2UL, await a.Handler.NextUnreachableAsync());
         await b.ServeAsync();
         await Eventually.Holds(() => b.StreamsOpened == 2, "a stream after the restart");
-        await a.Transport.DisposeAsync().AsTask().WaitAsync(Eventually.Patience);
+        await a.Transport.DisposeAsync().AsTask().WaitAsync(Eventually.TimeLimit);
 
         Assert.Throws<ObjectDisposedException>(() => a.Transport.SetPeers([]));
     }

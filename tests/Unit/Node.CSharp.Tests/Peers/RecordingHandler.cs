@@ -9,7 +9,7 @@ namespace Kv.Node.Tests.Peers;
 
 internal sealed class RecordingHandler : IPeerHandler
 {
-    private static readonly TimeSpan Deadline = Eventually.Patience;
+    private static readonly TimeSpan Deadline = Eventually.TimeLimit;
 
     private readonly Channel<Message> _messages = Channel.CreateUnbounded<Message>();
 

@@ -204,7 +204,7 @@ public sealed class SnapshotResumeTests : IAsyncLifetime, IDisposable
     private Message Install(ulong from) => new(from, 2, 1, MessageBody.NewInstallSnapshot(_state.Mark));
 
     private Task<bool> SendAsync() => _sender.Transport.Snapshots
-        .SendAsync(Install(from: 1), _state, ValueReader.Local, default).WaitAsync(Eventually.Patience);
+        .SendAsync(Install(from: 1), _state, ValueReader.Local, default).WaitAsync(Eventually.TimeLimit);
 
     private void Repair()
     {
@@ -230,12 +230,12 @@ public sealed class SnapshotResumeTests : IAsyncLifetime, IDisposable
         var store = new SnapshotStore(
             _disk, SnapshotFixture.SnapDirectory, SnapshotFixture.ClusterId,
             new ValueDirectory(_disk, "/values"));
-        _sender = new TestMember(1, Patient)
+        _sender = new TestMember(1, WithLongTimeouts)
         {
             WriteSnapshot =
                 (stream, token) => SnapshotEncoder.WriteAsync(_state, null, ValueReader.Local, stream, token),
         };
-        _receiver = new TestMember(2, Patient) { Intercept = InterceptAsync };
+        _receiver = new TestMember(2, WithLongTimeouts) { Intercept = InterceptAsync };
         _receiver.Handler.OnSnapshot = async (_, frames, token) =>
         {
             _received = (await store.ReceiveAsync(frames, known: null, _state.Mark, token)).State;
@@ -246,8 +246,8 @@ public sealed class SnapshotResumeTests : IAsyncLifetime, IDisposable
         _link.LeavesHalfOpen = isSilent;
         _sender.Transport.SetPeers([new PeerAddress(2, [new(_link.Url)])]);
 
-        PeerOptions Patient(PeerOptions options) =>
-            (adjust?.Invoke(options) ?? options) with { WriteTimeout = Eventually.Patience };
+        PeerOptions WithLongTimeouts(PeerOptions options) =>
+            (adjust?.Invoke(options) ?? options) with { WriteTimeout = Eventually.TimeLimit };
     }
 
     private async Task InterceptAsync(HttpContext http, RequestDelegate next)

@@ -110,7 +110,7 @@ public sealed class SnapshotTransferTests
 
         Assert.False(await a.Transport.Snapshots.SendAsync(InstallSnapshot(1, 2), null!, ValueReader.Local, giveUp.Token));
 
-        var problem = await failed.Task.WaitAsync(Eventually.Patience);
+        var problem = await failed.Task.WaitAsync(Eventually.TimeLimit);
         Assert.True(problem is IOException or OperationCanceledException, problem.ToString());
     }
 
@@ -140,7 +140,7 @@ public sealed class SnapshotTransferTests
         a.Transport.SetPeers([b.Address]);
 
         Assert.False(await a.Transport.Snapshots.SendAsync(InstallSnapshot(1, 2), null!, ValueReader.Local, CancellationToken.None)
-            .WaitAsync(Eventually.Patience));
+            .WaitAsync(Eventually.TimeLimit));
     }
 
     [Fact]

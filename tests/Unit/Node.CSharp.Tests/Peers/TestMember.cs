@@ -102,7 +102,7 @@ internal sealed class TestMember : IAsyncDisposable
     /// <summary>Returns a client with time limits that a busy machine does not reach.</summary>
     public static PeerClient Client(ulong id = 1, ulong cluster = TestCluster, HttpClient? shared = null) =>
         new(
-            new PeerOptions { MemberId = id, ClusterId = cluster, WriteTimeout = Eventually.Patience },
+            new PeerOptions { MemberId = id, ClusterId = cluster, WriteTimeout = Eventually.TimeLimit },
             shared);
 
     /// <summary>Returns a loopback URL on which nothing listens.</summary>

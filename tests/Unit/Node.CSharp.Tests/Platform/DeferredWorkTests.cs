@@ -53,7 +53,7 @@ public sealed class DeferredWorkTests
                 DeferredWork.TryRunLast(_ => done.SetResult(Environment.CurrentManagedThreadId), null);
                 DeferredWork.HandOverLast();
                 // This thread is blocked, so another one must run the work.
-                Assert.NotEqual(Environment.CurrentManagedThreadId, done.Task.WaitAsync(Eventually.Patience).GetAwaiter().GetResult());
+                Assert.NotEqual(Environment.CurrentManagedThreadId, done.Task.WaitAsync(Eventually.TimeLimit).GetAwaiter().GetResult());
             },
             null);
 
@@ -67,7 +67,7 @@ public sealed class DeferredWorkTests
 
         DeferredWork.Run(_ => done.SetResult(Thread.CurrentThread.IsThreadPoolThread), null);
 
-        Assert.True(await done.Task.WaitAsync(Eventually.Patience));
+        Assert.True(await done.Task.WaitAsync(Eventually.TimeLimit));
         Assert.False(DeferredWork.TryRunLast(_ => { }, null));
     }
 
@@ -87,7 +87,7 @@ public sealed class DeferredWorkTests
             null));
 
         Assert.False(DeferredWork.IsOpen);
-        await Task.WhenAll(next.Task, last.Task).WaitAsync(Eventually.Patience);
+        await Task.WhenAll(next.Task, last.Task).WaitAsync(Eventually.TimeLimit);
     }
 
     private void Do(string name, string? then = null)

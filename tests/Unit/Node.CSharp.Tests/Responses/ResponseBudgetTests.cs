@@ -34,12 +34,12 @@ public sealed class ResponseBudgetTests
         Assert.NotNull(fitting);
         var queued = _budget.ClaimAsync(20 * MiB, default).AsTask();
         fitting.Dispose();
-        var last = await queued.WaitAsync(Eventually.Patience);
+        var last = await queued.WaitAsync(Eventually.TimeLimit);
 
         slow.Dispose();
         Assert.Null(_budget.TryClaim(20 * MiB));
         last.Dispose();
-        await large.WaitAsync(Eventually.Patience);
+        await large.WaitAsync(Eventually.TimeLimit);
     }
 
     [Fact]
@@ -49,7 +49,7 @@ public sealed class ResponseBudgetTests
         var waiting = _budget.ClaimAsync(100 * MiB, default).AsTask();
         _clock.Advance(ResponseBudget.WaitMax);
 
-        var error = await Assert.ThrowsAsync<EtcdException>(() => waiting.WaitAsync(Eventually.Patience));
+        var error = await Assert.ThrowsAsync<EtcdException>(() => waiting.WaitAsync(Eventually.TimeLimit));
         Assert.Contains("memory that other responses use", error.Message, StringComparison.Ordinal);
         Assert.Equal((0.0, 100.0 * MiB), (_metrics.ResponsesWaiting.Value, _metrics.ResponseBytes.Value));
     }
@@ -67,8 +67,8 @@ public sealed class ResponseBudgetTests
         Assert.Equal(2, _metrics.ResponsesWaiting.Value);
         first.Dispose();
         Assert.Equal(1, _metrics.ResponsesWaiting.Value);
-        (await second.WaitAsync(Eventually.Patience)).Dispose();
-        await third.WaitAsync(Eventually.Patience);
+        (await second.WaitAsync(Eventually.TimeLimit)).Dispose();
+        await third.WaitAsync(Eventually.TimeLimit);
     }
 
     [Fact]
@@ -85,7 +85,7 @@ public sealed class ResponseBudgetTests
         await gone.CancelAsync();
 
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => second);
-        await third.WaitAsync(Eventually.Patience);
+        await third.WaitAsync(Eventually.TimeLimit);
         Assert.Equal(110 * MiB, _metrics.ResponseBytes.Value);
     }
 

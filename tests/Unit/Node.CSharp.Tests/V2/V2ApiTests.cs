@@ -35,7 +35,7 @@ public sealed class V2ApiTests
         var stopping = node.StopClientsAsync();
 
         Assert.Equal("", await watch.Content.ReadAsStringAsync());
-        await stopping.WaitAsync(RunningNode.Patience);
+        await stopping.WaitAsync(RunningNode.TimeLimit);
     }
 
     [Fact]

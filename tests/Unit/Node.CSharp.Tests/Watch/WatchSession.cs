@@ -10,7 +10,7 @@ namespace Kv.Node.Tests.Watch;
 /// <summary>A watch stream with the test as both client and server.</summary>
 internal sealed class WatchSession : IAsyncDisposable
 {
-    public static readonly TimeSpan Patience = Eventually.Patience;
+    public static readonly TimeSpan TimeLimit = Eventually.TimeLimit;
 
     private readonly Channel<WatchRequest> _requests = Channel.CreateUnbounded<WatchRequest>();
     private readonly CancellationTokenSource _ended = new();
@@ -78,8 +78,8 @@ internal sealed class WatchSession : IAsyncDisposable
 
     public async Task<WatchResponse> NextAsync()
     {
-        using var patience = new CancellationTokenSource(Patience);
-        return await Writer.Responses.ReadAsync(patience.Token);
+        using var timeLimit = new CancellationTokenSource(TimeLimit);
+        return await Writer.Responses.ReadAsync(timeLimit.Token);
     }
 
     /// <summary>Reads the next events, which may be in several responses.</summary>
@@ -110,7 +110,7 @@ internal sealed class WatchSession : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await _ended.CancelAsync();
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => _running.WaitAsync(Patience));
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => _running.WaitAsync(TimeLimit));
         _stream.Dispose();
         _ended.Dispose();
     }

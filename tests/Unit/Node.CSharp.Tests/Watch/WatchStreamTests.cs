@@ -370,7 +370,7 @@ public sealed class WatchStreamTests
 
             requests.Writer.Complete(new InvalidDataException());
 
-            await Assert.ThrowsAsync<InvalidDataException>(() => running.WaitAsync(WatchSession.Patience));
+            await Assert.ThrowsAsync<InvalidDataException>(() => running.WaitAsync(WatchSession.TimeLimit));
         }
     }
 

@@ -77,6 +77,6 @@ internal sealed class Session(RunningNode node, string? token) : Interceptor
         where TResponse : class
     {
         Metadata headers = token is null ? [] : [new("token", token)];
-        return new(context.Method, context.Host, new(headers, DateTime.UtcNow + RunningNode.Patience));
+        return new(context.Method, context.Host, new(headers, DateTime.UtcNow + RunningNode.TimeLimit));
     }
 }

@@ -24,8 +24,8 @@ public sealed class EtcdReadContextsTests
         follower.Transport.Send(Request(7));
         follower.Transport.Send(Request(7));
 
-        var first = await posted.Reader.ReadAsync().AsTask().WaitAsync(Eventually.Patience);
-        var second = await posted.Reader.ReadAsync().AsTask().WaitAsync(Eventually.Patience);
+        var first = await posted.Reader.ReadAsync().AsTask().WaitAsync(Eventually.TimeLimit);
+        var second = await posted.Reader.ReadAsync().AsTask().WaitAsync(Eventually.TimeLimit);
         Assert.NotEqual(first.Entries[0].Data, second.Entries[0].Data);
         foreach (var request in new[] { first, second })
         {

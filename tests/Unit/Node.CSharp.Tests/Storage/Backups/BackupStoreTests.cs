@@ -95,7 +95,7 @@ public sealed class BackupStoreTests : IDisposable
         using var stalling = new TestBackup { OnRequest = () => BackupFiles.ReadAllAsync(body.Reader.AsStream(), 2, default) };
         var download = new WatchedStore(stalling, timer).GetAsync("part", default);
         await body.Writer.WriteAsync(new byte[1]);
-        await timer.Extended.Task.WaitAsync(Eventually.Patience);
+        await timer.Extended.Task.WaitAsync(Eventually.TimeLimit);
 
         timer.Fire();
 

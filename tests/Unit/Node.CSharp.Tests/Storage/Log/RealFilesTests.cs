@@ -58,7 +58,7 @@ public sealed class RealFilesTests : IDisposable
             Assert.True(Directory.GetFiles(path, "*.wal").Length > 8);
             log.AppendSnapshotMark(Mark(2500));
             log.Release(2500);
-            Assert.True(SpinWait.SpinUntil(() => Directory.GetFiles(path, "*.wal").Length is >= 2 and <= 4, Eventually.Patience));
+            Assert.True(SpinWait.SpinUntil(() => Directory.GetFiles(path, "*.wal").Length is >= 2 and <= 4, Eventually.TimeLimit));
         }
 
         var recovered = WriteAheadLog.Recover(_disk, path, out var again, options);
