@@ -111,7 +111,7 @@ internal sealed class NodeEngine : IAsyncDisposable
     public MemberPriorities Priorities { get; }
 
     /// <summary>Leases; requests are forwarded to the leader.</summary>
-    public LeaseKeeper Leases { get; }
+    public LeaseManager Leases { get; }
 
     /// <summary>Membership changes; requests are forwarded to the leader.</summary>
     public MembershipKeeper Membership => _membership.Keeper;

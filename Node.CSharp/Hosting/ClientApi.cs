@@ -96,7 +96,7 @@ internal static class ClientApi
             .AddSingleton<DowngradeCalls>()
             .AddSingleton<SnapshotCalls>()
             .AddSingleton<WatchCalls>()
-            .AddSingleton<LockQueue>()
+            .AddSingleton<ServerLockQueue>()
             .AddSingleton<LockCalls>()
             .AddSingleton<ElectionCalls>()
             .AddSingleton<RpcCatalog>()

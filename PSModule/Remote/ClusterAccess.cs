@@ -161,7 +161,7 @@ internal sealed class ClusterAccess : IDisposable
     public async Task<string> SaveSnapshotAsync(MachineFacts machine, string path, TimeSpan timeout)
     {
         var call = new KvCall(timeout, _stop);
-        using var download = await SnapshotDownload.OpenAsync(_client, KvEndpoint.Parse(machine.Endpoint), call).ConfigureAwait(false);
+        using var download = await JsonSnapshotDownload.OpenAsync(_client, KvEndpoint.Parse(machine.Endpoint), call).ConfigureAwait(false);
         using var file = File.Create(path);
         while (await download.CopyNextAsync(file, call).ConfigureAwait(false) > 0)
         {

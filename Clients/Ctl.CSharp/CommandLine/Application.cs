@@ -23,9 +23,9 @@ internal static class Application
         try
         {
             if (OperatingSystem.IsLinux()
-                && arguments is [LockGuard.Command, var orders, var report, var grace, .. var program])
+                && arguments is [ProgramGuard.Command, var orders, var report, var grace, .. var program])
             {
-                return await LockGuard.ServeAsync(orders, report, grace, program);
+                return await ProgramGuard.ServeAsync(orders, report, grace, program);
             }
 
             arguments = RawText.Restore(arguments);

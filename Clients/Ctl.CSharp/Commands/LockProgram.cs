@@ -25,7 +25,7 @@ internal static class LockProgram
             var life = claim.Keeper!.TimeToLive;
             // Half of the time between the loss and the end of the lease remains for SIGKILL.
             var grace = Durations.Min((life - LeaseState.SafeLife(life)) / 2, GraceMax);
-            return await LockGuard.RunAsync(program, variables, grace, lost, stop);
+            return await ProgramGuard.RunAsync(program, variables, grace, lost, stop);
         }
 
         using var end = CancellationTokenSource.CreateLinkedTokenSource(lost, stop);

@@ -16,7 +16,7 @@ namespace Kv.Node.Api.Lease;
 
 /// <summary>Handles the Lease service for gRPC and JSON. Methods throw <see cref="EtcdException"/>. The log contains leases and
 /// their keys, but only the leader tracks their remaining time.</summary>
-internal sealed class LeaseCalls(ReplicatedStore store, LeaseKeeper leases, ResponseHeaders headers)
+internal sealed class LeaseCalls(ReplicatedStore store, LeaseManager leases, ResponseHeaders headers)
 {
     /// <summary>Maximum time to live in seconds, as in etcd.</summary>
     public const long TtlMax = 9_000_000_000;

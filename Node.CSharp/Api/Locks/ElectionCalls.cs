@@ -20,7 +20,7 @@ namespace Kv.Node.Api.Locks;
 /// <summary>Handles the Election service. Methods throw <see cref="EtcdException"/>. The leader is the candidate with the oldest
 /// key, and the value of that key is the value it proclaims.</summary>
 internal sealed class ElectionCalls(
-    ReplicatedStore store, LockQueue queue, WatchHub hub, LeaseKeeper keeper, LeaseCalls leases, ResponseHeaders headers, ResponseLoader loader)
+    ReplicatedStore store, ServerLockQueue queue, WatchHub hub, LeaseManager keeper, LeaseCalls leases, ResponseHeaders headers, ResponseLoader loader)
 {
     /// <summary>Waits until the candidate becomes the leader.</summary>
     public async ValueTask<CampaignResponse> CampaignAsync(CampaignRequest request, Caller caller, CallToken token)

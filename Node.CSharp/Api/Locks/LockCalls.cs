@@ -13,7 +13,7 @@ namespace Kv.Node.Api.Locks;
 /// <summary>Handles the Lock service. Methods throw <see cref="EtcdException"/>. The caller holds the lock for as long as the
 /// returned key exists. The key is deleted when its lease ends.</summary>
 internal sealed class LockCalls(
-    LockQueue queue, LeaseKeeper keeper, LeaseCalls leases, KvCalls kv, ResponseHeaders headers)
+    ServerLockQueue queue, LeaseManager keeper, LeaseCalls leases, KvCalls kv, ResponseHeaders headers)
 {
     /// <summary>Waits until the caller's lease holds the lock. Returns immediately if it already does.</summary>
     public async ValueTask<LockResponse> LockAsync(LockRequest request, Caller caller, CallToken token)

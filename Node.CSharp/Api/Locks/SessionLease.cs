@@ -16,13 +16,13 @@ internal sealed class SessionLease : IAsyncDisposable
 
     private static readonly TimeSpan RenewalInterval = TimeSpan.FromSeconds(GrantedTtl / 3.0);
 
-    private readonly LeaseKeeper _keeper;
+    private readonly LeaseManager _keeper;
     private readonly LeaseCalls? _granted;
     private readonly CancellationTokenSource _ended = new();
     private readonly Task _renewing;
     private bool _isHandedOver;
 
-    private SessionLease(long id, LeaseKeeper keeper, LeaseCalls? granted)
+    private SessionLease(long id, LeaseManager keeper, LeaseCalls? granted)
     {
         (Id, _keeper, _granted) = (id, keeper, granted);
         _renewing = granted is null ? Task.CompletedTask : RenewAsync();
@@ -33,7 +33,7 @@ internal sealed class SessionLease : IAsyncDisposable
     /// <param name="id">The client's lease; 0 if it has none.</param>
     /// <exception cref="EtcdException">The lease could not be granted.</exception>
     public static async ValueTask<SessionLease> OpenAsync(
-        LeaseKeeper keeper, LeaseCalls leases, long id, Caller caller, CallToken token)
+        LeaseManager keeper, LeaseCalls leases, long id, Caller caller, CallToken token)
     {
         if (id != 0)
         {

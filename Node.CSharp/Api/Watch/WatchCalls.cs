@@ -22,7 +22,7 @@ internal sealed class WatchCalls(WatchHub hub, WatchSettings settings, ResponseH
         var own = identity.WantsFrequentProgress
             ? settings with { ProgressInterval = FrequentProgress }
             : settings;
-        using var stream = new WatchStream(hub, own, _header, responses, identity);
+        using var stream = new ServerWatchStream(hub, own, _header, responses, identity);
         await stream.RunAsync(requests, token);
     }
 }

@@ -2,7 +2,7 @@ using Kv.Core.Mvcc;
 
 namespace Kv.Node.Api.Watch;
 
-/// <summary>A key range and a position in the history, usually for a <see cref="WatchStream"/>. Keep it small, because there can
+/// <summary>A key range and a position in the history, usually for a <see cref="ServerWatchStream"/>. Keep it small, because there can
 /// be millions.</summary>
 internal sealed class Watcher(IWatcherOwner owner, long id, WatchRange range, WatcherFlags flags, long next)
 {

@@ -8,12 +8,12 @@ internal sealed class LeaseSubsystem
 {
     public LeaseSubsystem(NodeContext node, PipelineSubsystem pipeline, ReplicationSubsystem replication)
     {
-        Keeper = new LeaseKeeper(node, replication.Store, replication.Calls);
+        Keeper = new LeaseManager(node, replication.Store, replication.Calls);
 
         replication.Leadership.Changed += (role, term, _) => Keeper.OnLeadership(role, term);
         pipeline.Applier.Applying += Keeper.OnApplying;
         node.Timers.Housekeeping.Every(EngineTimers.ShortInterval, Keeper.Tick);
     }
 
-    public LeaseKeeper Keeper { get; }
+    public LeaseManager Keeper { get; }
 }

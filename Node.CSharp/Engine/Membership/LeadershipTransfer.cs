@@ -12,7 +12,7 @@ namespace Kv.Node.Engine.Membership;
 /// unfit to lead.</summary>
 internal sealed class LeadershipTransfer(
     NodeContext node, ReplicatedStore store, Leadership leadership, RaftLoop loop, Mailbox mailbox,
-    LeaseKeeper leases, IPeerNetwork network)
+    LeaseManager leases, IPeerNetwork network)
 {
     private int _moves;
 

@@ -19,7 +19,7 @@ internal sealed class MembershipSubsystem
 
     public MembershipSubsystem(
         NodeContext node, NodeStorage storage, IPeerNetwork network, IPeerRequests peers, PipelineSubsystem pipeline,
-        ReplicationSubsystem replication, LeaseKeeper leases, MemberQuotas quotas)
+        ReplicationSubsystem replication, LeaseManager leases, MemberQuotas quotas)
     {
         (_node, _pipeline, _store) = (node, pipeline, replication.Store);
         var (leadership, raft, calls) = (replication.Leadership, replication.Raft, replication.Calls);

@@ -29,7 +29,7 @@ internal static class FirstLayout
             : throw new InvalidDataException($"a part in {BackupNames.Parts}{name.PartPrefix} is missing");
     }
 
-    /// <inheritdoc cref="SnapshotDownload.LoadAsync"/>
+    /// <inheritdoc cref="BackupSnapshotLoader.LoadAsync"/>
     public static async Task<StoreState> LoadAsync(IBackupStore store, SnapshotName name, TemporaryValues? values, CancellationToken token)
     {
         var content = await RequireAsync(store, name, token);

@@ -48,7 +48,7 @@ public sealed class SaveKvSnapshotCommand : KvReadCommandBase
     /// <summary>Returns the ids of the data keys that the snapshot needs.</summary>
     private string Receive(string path, string part)
     {
-        using var download = Send((client, call) => SnapshotDownload.OpenAsync(client, null, call));
+        using var download = Send((client, call) => JsonSnapshotDownload.OpenAsync(client, null, call));
         using var file = new FileStream(part, FileMode.Create, FileAccess.ReadWrite, FileShare.None);
         var size = CopyNext();
         using var progress = new ProgressBar(this, $"Saving {path}", download.Total);

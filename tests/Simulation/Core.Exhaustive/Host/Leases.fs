@@ -1,4 +1,4 @@
-// The counterpart of `LeaseKeeper`, for one lease.
+// The counterpart of `LeaseManager`, for one lease.
 [<RequireQualifiedAccess>]
 module Kv.Core.Exhaustive.Leases
 

@@ -39,14 +39,14 @@ internal sealed class WatchConnection(World world, SimMember member, Chance chan
         _process = services.Process;
         _process.Run(() =>
         {
-            var stream = new WatchStream(services.Hub, services.WatchSettings, services.Headers.At, this, CallIdentity.Node);
+            var stream = new ServerWatchStream(services.Hub, services.WatchSettings, services.Headers.At, this, CallIdentity.Node);
             Serve(stream);
         });
         return true;
     }
 
     /// <summary>Serves the stream, which only the end of the process may end, or a value that the disk does not return.</summary>
-    private async void Serve(WatchStream stream)
+    private async void Serve(ServerWatchStream stream)
     {
         try
         {

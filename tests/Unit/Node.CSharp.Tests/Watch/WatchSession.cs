@@ -14,12 +14,12 @@ internal sealed class WatchSession : IAsyncDisposable
 
     private readonly Channel<WatchRequest> _requests = Channel.CreateUnbounded<WatchRequest>();
     private readonly CancellationTokenSource _ended = new();
-    private readonly WatchStream _stream;
+    private readonly ServerWatchStream _stream;
     private readonly Task _running;
 
     public WatchSession(WatchFixture fixture)
     {
-        _stream = new WatchStream(fixture.Hub, fixture.Settings, WatchFixture.Header, Writer, CallIdentity.Node);
+        _stream = new ServerWatchStream(fixture.Hub, fixture.Settings, WatchFixture.Header, Writer, CallIdentity.Node);
         _running = _stream.RunAsync(new TestReader<WatchRequest>(_requests.Reader), _ended.Token);
     }
 

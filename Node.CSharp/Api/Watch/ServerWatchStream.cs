@@ -16,7 +16,7 @@ namespace Kv.Node.Api.Watch;
 /// <summary>A client's watch stream. A single loop handles requests, sends the changes routed by the hub, and reads the history
 /// for lagging watchers. The queue for routed changes is limited; above the limit, watchers read the history instead. So a slow
 /// client uses little memory, loses no changes, and does not delay other clients.</summary>
-internal sealed partial class WatchStream : IWatcherOwner, IDisposable
+internal sealed partial class ServerWatchStream : IWatcherOwner, IDisposable
 {
     private const string TooLargeReason = "etcdserver: not enough memory for the events of one revision; watch with fragment or without prev_kv";
 
@@ -49,7 +49,7 @@ internal sealed partial class WatchStream : IWatcherOwner, IDisposable
     private int _pendingRows;
     private long _pendingBytes;
 
-    public WatchStream(
+    public ServerWatchStream(
         WatchHub hub,
         WatchSettings settings,
         Func<long, ResponseHeader> header,
@@ -71,7 +71,7 @@ internal sealed partial class WatchStream : IWatcherOwner, IDisposable
     public async Task RunAsync(IAsyncStreamReader<WatchRequest> requests, CancellationToken token)
     {
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(token);
-        await using var waking = ended.Token.UnsafeRegister(static stream => ((WatchStream)stream!).Wake(), this);
+        await using var waking = ended.Token.UnsafeRegister(static stream => ((ServerWatchStream)stream!).Wake(), this);
         _metrics.WatchStreams.Inc();
         using var loginTimer = _endsWithLogin ? _hub.Host.Clock.CreateTimer(_ => Wake(), null, LoginCheckInterval, LoginCheckInterval) : null;
         var reading = ReadAsync(requests, ended.Token);

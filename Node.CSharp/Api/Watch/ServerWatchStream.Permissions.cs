@@ -5,7 +5,7 @@ using Kv.Node.Protocol;
 
 namespace Kv.Node.Api.Watch;
 
-internal sealed partial class WatchStream
+internal sealed partial class ServerWatchStream
 {
     /// <summary>How often an idle stream checks its identity token.</summary>
     private static readonly TimeSpan LoginCheckInterval = TimeSpan.FromSeconds(1);

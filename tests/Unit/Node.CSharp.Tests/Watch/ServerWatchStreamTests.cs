@@ -12,7 +12,7 @@ using TxnRequest = Kv.Core.Mvcc.TxnRequest;
 namespace Kv.Node.Tests.Watch;
 
 /// <summary>Tests etcd's rules for watch streams individually.</summary>
-public sealed class WatchStreamTests
+public sealed class ServerWatchStreamTests
 {
     private const string CompactedText = "etcdserver: mvcc: required revision has been compacted";
 
@@ -79,7 +79,7 @@ public sealed class WatchStreamTests
 
         Assert.True(refused.Canceled);
         Assert.Equal(-1, refused.WatchId);
-        Assert.Equal("mvcc: duplicate watch ID provided on the WatchStream", refused.CancelReason);
+        Assert.Equal("mvcc: duplicate watch ID provided on the ServerWatchStream", refused.CancelReason);
     }
 
     [Fact]
@@ -186,7 +186,7 @@ public sealed class WatchStreamTests
         var canceled = await session.NextAsync();
         var free = await session.CreateAsync("k", more: create => create.WatchId = 1);
 
-        Assert.Equal("mvcc: duplicate watch ID provided on the WatchStream", again.CancelReason);
+        Assert.Equal("mvcc: duplicate watch ID provided on the ServerWatchStream", again.CancelReason);
         Assert.Equal([0L, 2], others.Select(other => other.WatchId));
         Assert.Equal((true, 1L), (canceled.Canceled, canceled.WatchId));
         Assert.Equal((false, 1L), (free.Canceled, free.WatchId));
@@ -365,7 +365,7 @@ public sealed class WatchStreamTests
         for (var i = 0; i < 1_000; i++)
         {
             var requests = Channel.CreateUnbounded<WatchRequest>();
-            using var stream = new WatchStream(fixture.Hub, fixture.Settings, WatchFixture.Header, new TestWriter(), CallIdentity.Node);
+            using var stream = new ServerWatchStream(fixture.Hub, fixture.Settings, WatchFixture.Header, new TestWriter(), CallIdentity.Node);
             var running = stream.RunAsync(new TestReader<WatchRequest>(requests.Reader), CancellationToken.None);
 
             requests.Writer.Complete(new InvalidDataException());

@@ -9,7 +9,7 @@ using Kv.PowerShell.Errors;
 
 namespace Kv.PowerShell.Client;
 
-internal sealed class SnapshotDownload(JsonStream stream) : IDisposable
+internal sealed class JsonSnapshotDownload(JsonStream stream) : IDisposable
 {
     private const string Path = "/v3/maintenance/snapshot";
 
@@ -22,7 +22,7 @@ internal sealed class SnapshotDownload(JsonStream stream) : IDisposable
     /// <summary>Requests the snapshot. An interrupted download cannot continue at another member, since the
     /// bytes of their snapshots differ.</summary>
     /// <param name="endpoint">The member; null for any that responds.</param>
-    public static async Task<SnapshotDownload> OpenAsync(KvClient client, KvEndpoint? endpoint, KvCall call)
+    public static async Task<JsonSnapshotDownload> OpenAsync(KvClient client, KvEndpoint? endpoint, KvCall call)
     {
         var stream = await client.RunAsync(
             (member, attempt) => member.OpenStreamAsync(Path, EmptyRequest.Instance, attempt),

@@ -10,7 +10,7 @@ namespace Kv.Ctl.Commands;
 /// <remarks>The guard adopts orphans, so that no descendant leaves its tree. A new process group would not
 /// contain daemons, and would cut the program off from the terminal.</remarks>
 [SupportedOSPlatform("linux")]
-internal static partial class LockGuard
+internal static partial class ProgramGuard
 {
     /// <summary>The first argument of the guard's process.</summary>
     public const string Command = "__guard";

@@ -6,7 +6,7 @@ using Kv.Node.Protocol;
 
 namespace Kv.Node.Api.Watch;
 
-internal sealed partial class WatchStream
+internal sealed partial class ServerWatchStream
 {
     /// <summary>The ID in responses that concern no particular watcher.</summary>
     private const long NoWatcher = -1;
@@ -82,7 +82,7 @@ internal sealed partial class WatchStream
         request.StartRevision < 0 ? EtcdErrors.Compacted.Message
         : range.IsEmpty ? "mvcc: watcher range is empty"
         : request.WatchId != 0 && IsTaken(request.WatchId)
-            ? "mvcc: duplicate watch ID provided on the WatchStream"
+            ? "mvcc: duplicate watch ID provided on the ServerWatchStream"
             : null;
 
     private bool TryReserve(in WatchRange range)
@@ -239,7 +239,7 @@ internal sealed partial class WatchStream
         // Add up to a tenth, so that streams opened together do not all send notifications at the same time.
         var interval = _settings.ProgressInterval * (1 + (_hub.Host.Random.NextDouble() / 10));
         _progressTimer = _hub.Host.Clock.CreateTimer(
-            static stream => ((WatchStream)stream!).OnProgressInterval(), this, interval, interval);
+            static stream => ((ServerWatchStream)stream!).OnProgressInterval(), this, interval, interval);
     }
 
     /// <summary>True if an interval has ended and its notifications have not been sent yet.</summary>

@@ -7,7 +7,7 @@ using Xunit;
 
 namespace Kv.Node.Tests.Leases;
 
-public sealed class LeaseKeeperTests
+public sealed class LeaseManagerTests
 {
     [Theory]
     [InlineData(2)]

@@ -4,7 +4,7 @@ using Kv.Core.Apply;
 
 namespace Kv.Node.Engine.Leases;
 
-internal sealed partial class LeaseKeeper
+internal sealed partial class LeaseManager
 {
     /// <summary>Maximum number of leases in one checkpoint.</summary>
     private const int CheckpointLeasesMax = 1_000;

@@ -16,7 +16,7 @@ namespace Kv.Node.Engine.Leases;
 /// Thread-safe.</summary>
 /// <remarks>The set of leases is replicated, but only the leader tracks their remaining time.
 /// <see cref="LeaseAuthority"/> and <see cref="LeaseCountdown"/> make the decisions.</remarks>
-internal sealed partial class LeaseKeeper
+internal sealed partial class LeaseManager
 {
     private readonly ReplicatedStore _store;
     private readonly PeerCalls _calls;
@@ -33,7 +33,7 @@ internal sealed partial class LeaseKeeper
     /// <summary>Replaced only under the lock.</summary>
     private volatile LeaseAuthority _authority;
 
-    public LeaseKeeper(NodeContext node, ReplicatedStore store, PeerCalls calls)
+    public LeaseManager(NodeContext node, ReplicatedStore store, PeerCalls calls)
     {
         (_store, _calls, _metrics, _time) = (store, calls, node.Metrics, node.Clock);
         (_heartbeats, _policy) = (node.Heartbeats, node.Policy);

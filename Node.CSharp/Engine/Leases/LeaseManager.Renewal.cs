@@ -10,7 +10,7 @@ using Kv.Node.Protocol;
 
 namespace Kv.Node.Engine.Leases;
 
-internal sealed partial class LeaseKeeper
+internal sealed partial class LeaseManager
 {
     /// <summary>Renews a lease at the leader.</summary>
     /// <returns>The granted TTL in seconds; 0 if the lease does not exist.</returns>

@@ -7,7 +7,7 @@ using System.Text;
 namespace Kv.Ctl.Commands;
 
 /// <summary>The side that runs in the guard's process.</summary>
-internal static partial class LockGuard
+internal static partial class ProgramGuard
 {
     private const int SetName = 15;
     private const int SetDescriptorFlags = 2;

@@ -6,7 +6,7 @@ using Kv.Node.Storage.Values;
 namespace Kv.Node.Storage.Backups;
 
 /// <summary>Builds a state from the parts of a snapshot.</summary>
-internal static class SnapshotDownload
+internal static class BackupSnapshotLoader
 {
     /// <summary>Loads a snapshot and compares its hash with that of the cluster.</summary>
     /// <param name="values">Receives the large values; null to keep them in memory.</param>

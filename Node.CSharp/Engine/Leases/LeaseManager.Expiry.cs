@@ -8,7 +8,7 @@ using Kv.Node.Protocol;
 
 namespace Kv.Node.Engine.Leases;
 
-internal sealed partial class LeaseKeeper
+internal sealed partial class LeaseManager
 {
     /// <summary>A log entry takes no more leases once they hold this many keys, because other writes wait while it is
     /// applied.</summary>

@@ -24,7 +24,7 @@ internal sealed record QueueEntry(QueueKeys Keys, ReadOnlyMemory<byte> Key, long
 
 /// <summary>The queues of locks and elections. A client joins by creating a key with its lease, and is first when no key with the
 /// same prefix is older.</summary>
-internal sealed class LockQueue(ReplicatedStore store, WatchHub hub, IHostApplicationLifetime lifetime)
+internal sealed class ServerLockQueue(ReplicatedStore store, WatchHub hub, IHostApplicationLifetime lifetime)
 {
     /// <summary>Creates the client's key, or finds it if the lease is already in the queue.</summary>
     /// <param name="value">The value for a new key.</param>
