@@ -32,7 +32,7 @@ internal static class ServiceSettings
         if (paths.FirstOrDefault(path => path.Length > 0 && !Path.Exists(path) && Path.Exists(Path.GetFullPath(path, system))) is { } found)
         {
             throw new OptionsException(
-                $"{found} is in {system}, but relative paths refer to {home}; move the service's files there");
+                $"{found} is in {system}, but relative paths refer to {home}; move all files there");
         }
 
         if (!options.LogOutputs.Any(NodeOptions.IsLogFile) && IsWritable(log))

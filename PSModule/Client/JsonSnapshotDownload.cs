@@ -22,7 +22,8 @@ internal sealed class JsonSnapshotDownload(JsonStream stream) : IDisposable
     /// <summary>Requests the snapshot. An interrupted download cannot continue at another member, since the
     /// bytes of their snapshots differ.</summary>
     /// <param name="endpoint">The member; null for any that responds.</param>
-    public static async Task<JsonSnapshotDownload> OpenAsync(KvClient client, KvEndpoint? endpoint, KvCall call)
+    public static async Task<JsonSnapshotDownload> OpenAsync(
+        KvClient client, KvEndpoint? endpoint, KvCall call)
     {
         var stream = await client.RunAsync(
             (member, attempt) => member.OpenStreamAsync(Path, EmptyRequest.Instance, attempt),

@@ -53,8 +53,9 @@ internal sealed class KeyVariables(ClusterClient client, string separator, bool 
     private static string SettingOf(string name) => SettingName.Of(name, VariableNames.DefaultSeparator);
 
     /// <summary>As in files, a later list replaces the whole earlier list.</summary>
-    private bool IsInLaterList(string key) => ListNames.LevelsOf(key, "/").Any(
-        level => _lists.Contains(level.Section) && level.Name.Length > 0 && level.Name.All(char.IsAsciiDigit));
+    private bool IsInLaterList(string key) => ListNames.LevelsOf(key, "/")
+        .Where(level => level.Name.Length > 0 && level.Name.All(char.IsAsciiDigit))
+        .Any(level => _lists.Contains(level.Section));
 
     private async Task AddFolderAsync(string prefix)
     {

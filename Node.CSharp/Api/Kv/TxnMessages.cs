@@ -194,7 +194,8 @@ internal static class TxnMessages
         return (puts, deletes);
     }
 
-    private static void CheckNested(Common.Protos.TxnRequest nested, HashSet<ByteString> puts, KeyIntervals deletes)
+    private static void CheckNested(
+        Common.Protos.TxnRequest nested, HashSet<ByteString> puts, KeyIntervals deletes)
     {
         var (putsThen, deletesThen) = CheckWrites(nested.Success);
         var (putsElse, deletesElse) = CheckWrites(nested.Failure);

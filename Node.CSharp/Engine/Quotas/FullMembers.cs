@@ -11,7 +11,8 @@ namespace Kv.Node.Engine.Quotas;
 /// comes after entries that do not fit. So they stop taking entries while they still have room for a
 /// snapshot, unless the cluster needs them, and the leader sends one once the store has shrunk.</summary>
 internal sealed class FullMembers(
-    NodeContext node, ReplicationSubsystem replication, MemberCapacities capacities, SnapshotSubsystem snapshots)
+    NodeContext node, ReplicationSubsystem replication, MemberCapacities capacities,
+    SnapshotSubsystem snapshots)
     : ISnapshotSpace
 {
     /// <summary>The time between attempts, because even a smaller store may not fit.</summary>

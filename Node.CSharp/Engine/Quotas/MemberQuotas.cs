@@ -34,7 +34,7 @@ internal sealed class MemberQuotas(NodeContext node, ReplicatedStore store, Stor
     public async Task<string[]> FindExceededAsync(CancellationToken token)
     {
         var capacities = await Task.WhenAll(store.State.Members.Select(async member => (member.Name, Capacity: await CapacityOfAsync(member, token))));
-        return [.. capacities.Where(member => member.Capacity is { IsExceeded: true }).Select(member => member.Name)];
+        return [.. capacities.Where(one => one.Capacity is { IsExceeded: true }).Select(one => one.Name)];
     }
 
     /// <summary>Warns if this member's quota is too small and no alarm would report it. Called several times per

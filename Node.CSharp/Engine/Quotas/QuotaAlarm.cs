@@ -8,7 +8,8 @@ namespace Kv.Node.Engine.Quotas;
 
 /// <summary>Raises and clears this member's NOSPACE alarm. While any member has it, all members refuse writes that
 /// add to the store.</summary>
-internal sealed class QuotaAlarm(NodeContext node, ReplicatedStore store, StoreQuota quota, MemberCapacities capacities)
+internal sealed class QuotaAlarm(
+    NodeContext node, ReplicatedStore store, StoreQuota quota, MemberCapacities capacities)
 {
     /// <summary>The alarm is cleared automatically once a tenth of the quota is free. With less, the alarm of a busy
     /// cluster would toggle constantly.</summary>

@@ -82,7 +82,8 @@ internal sealed record SpaceLimit(StoreLimits Limits)
 /// <summary>The last report of a voter.</summary>
 /// <param name="Capacity">Null if it has not reported.</param>
 /// <param name="ReportedAtSize">The size of this member's store when it requested the report.</param>
-internal sealed record VoterCapacity(string Name, StoreCapacity? Capacity, long ReportedAtSize, bool IsConnected)
+internal sealed record VoterCapacity(
+    string Name, StoreCapacity? Capacity, long ReportedAtSize, bool IsConnected)
 {
     public bool IsSelf { get; init; }
 

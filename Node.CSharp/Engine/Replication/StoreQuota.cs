@@ -136,7 +136,8 @@ internal sealed class StoreQuota
             : Admission.Admitted;
     }
 
-    public StoreCapacity CapacityOf(StoreState state) => new(state.SizeBytes, Own.For(state), state.Revision, Own);
+    public StoreCapacity CapacityOf(StoreState state) =>
+        new(state.SizeBytes, Own.For(state), state.Revision, Own);
 
     private static long PercentOf(StoreState state, long bytes) => 100 * bytes / Math.Max(1, state.SizeBytes);
 

@@ -48,7 +48,8 @@ internal sealed class RestoredState : IDisposable
             var losses = new List<string>();
             var state = name.Key is null
                 ? await FirstLayout.LoadAsync(archive.Store, name, values, token)
-                : await BackupSnapshotLoader.LoadAsync(archive, name, values, isPartial ? losses : null, token);
+                : await BackupSnapshotLoader.LoadAsync(
+                    archive, name, values, isPartial ? losses : null, token);
             return new(archive, name, state, values) { Losses = losses };
         }
         catch (Exception damage) when (damage is InvalidDataException or BackupStoreException { IsKeyMissing: true })

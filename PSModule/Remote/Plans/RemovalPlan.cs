@@ -121,7 +121,8 @@ internal static class RemovalPlan
         var warning = $"The cluster stays installed on {others.Names()}. Uninstalled members count "
             + "toward its quorum until Remove-KvMachine removes them.";
         var leftovers = new Step.ShowLeftovers(facts.Machines, KeepsCluster: !removesData);
-        return new(facts.Machines.Names(), action, [new Step.Uninstall(facts.Machines), .. deletion, leftovers])
+        return new(
+            facts.Machines.Names(), action, [new Step.Uninstall(facts.Machines), .. deletion, leftovers])
         {
             Warnings = others.Count > 0 ? [warning] : [],
         };

@@ -77,7 +77,8 @@ public sealed class HostingTests(SharedServer server)
         using var relay = FaultyRelay.To(server.Server.Endpoint);
         relay.IsCut = true;
         var (connection, brief, clock) =
-            (TestClients.Settings($"Endpoints={relay.Url}"), TimeSpan.FromMilliseconds(100), new SkippingClock());
+            (TestClients.Settings($"Endpoints={relay.Url}"), TimeSpan.FromMilliseconds(100),
+             new SkippingClock());
         Assert.Throws<KvUnavailableException>(() => CreateBuilder(connection).AddKvConfiguration("kv", "outage/", startupTimeout: brief));
         var builder = CreateBuilder(connection);
         builder.AddKvClient("kv", options => options.Timeout = brief);

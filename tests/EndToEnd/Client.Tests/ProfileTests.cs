@@ -148,7 +148,8 @@ public sealed class ProfileTests(Lineage clusters) : IClassFixture<Lineage>
         var file = Path.Combine(original.Folder, "password");
         await File.WriteAllTextAsync(file, "old");
         address.Redirect(original.Url);
-        using var running = TestClients.Client($"{original.Profile(address.Url)};User=root;PasswordFile={file}");
+        using var running =
+            TestClients.Client($"{original.Profile(address.Url)};User=root;PasswordFile={file}");
         Assert.Null(await running.GetAsync(_key));
         await File.WriteAllTextAsync(file, "new");
         address.Redirect(successor.Url);

@@ -5,7 +5,8 @@ namespace Runner;
 /// <param name="Programs">What scripts/dev/install.sh installs first. Such a part needs Linux.</param>
 /// <param name="Filter">Selects the part's tests by their traits. A trait of a method can override that
 /// of its class.</param>
-internal sealed record Part(string Name, int Minutes, string Purpose, string Programs = "", string Filter = "")
+internal sealed record Part(
+    string Name, int Minutes, string Purpose, string Programs = "", string Filter = "")
 {
     /// <summary>The filter of a plain dotnet test: the parts standard and extended.</summary>
     public const string Plain = $"Runs!=alone&Tier!=faults&Tier!=long&{SdkOnly}";
@@ -18,7 +19,8 @@ internal sealed record Part(string Name, int Minutes, string Purpose, string Pro
     [
         new("standard", 2, "unit tests, short simulations and quick tests of real clusters",
             Filter: $"{Plain}&Tier!=extended"),
-        new("extended", 12, "the checker, all simulators, and slower tests", Filter: $"{Plain}&Tier=extended"),
+        new("extended", 12, "the checker, all simulators, and slower tests",
+            Filter: $"{Plain}&Tier=extended"),
         new("faults", 10, "tests that mostly wait for failures, restarts and expiries",
             Filter: $"(Tier=faults|Runs=alone)&{SdkOnly}"),
         new("interop", 20, "tests with etcd, other clients, Chromium and S3",

@@ -76,7 +76,8 @@ public abstract class MajorityTests(FaultyCluster cluster) : IAsyncLifetime
         await using var held = await first.WaitAsync(Eventually.TimeLimit);
         Assert.False(second.IsCompleted);
         await kv.UnlockAsync("places", "b");
-        Assert.Equal(places, [held.FencingToken, (await second.WaitAsync(Eventually.TimeLimit)).FencingToken]);
+        Assert.Equal(
+            places, [held.FencingToken, (await second.WaitAsync(Eventually.TimeLimit)).FencingToken]);
 
         async Task<List<long>> WaitersAsync(int count)
         {

@@ -25,7 +25,8 @@ public sealed class OutageTests(SharedServer server) : IDisposable
         await WhenQueuedAsync("limit", 2);
         _relay.IsCut = true;
         await stop.CancelAsync();
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => waiting.WaitAsync(Eventually.TimeLimit));
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(
+            () => waiting.WaitAsync(Eventually.TimeLimit));
         await Assert.ThrowsAsync<KvUnavailableException>(() => kv.TryLockAsync("limit", TimeSpan.FromSeconds(1)).WaitAsync(Eventually.TimeLimit));
         Recover();
         await WhenQueuedAsync("limit", 1);

@@ -229,7 +229,8 @@ public sealed class ClusterKeyTests : IAsyncLifetime
         var put = $"SSL_CERT_FILE={middle.AuthorityFile} {Tools.KvCtl} --endpoints {cluster.Endpoints} --cert @leaf.pem --key @leaf.key put a v";
 
         Assert.Equal(
-            "OK\n", await RunAsync("env", $"{put} {string.Join(' ', EtcdCtl.TimeoutFlags)} --cacert @root.pem"));
+            "OK\n",
+            await RunAsync("env", $"{put} {string.Join(' ', EtcdCtl.TimeoutFlags)} --cacert @root.pem"));
         Assert.Equal("", (await Command.TryAsync("env", Words($"{put} --cacert @ca.crt"))).Output);
     }
 

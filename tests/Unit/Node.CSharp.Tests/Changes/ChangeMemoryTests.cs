@@ -38,7 +38,8 @@ public sealed class ChangeMemoryTests
 
     private static VoterCapacity Member(long memory, int number)
     {
-        var capacity = memory < 0 ? null : new StoreCapacity(0, 0, 0, new(0, memory / StoreQuota.MemoryShare));
+        var capacity =
+            memory < 0 ? null : new StoreCapacity(0, 0, 0, new(0, memory / StoreQuota.MemoryShare));
         return new($"m{number}", capacity, ReportedAtSize: 0, IsConnected: false);
     }
 }

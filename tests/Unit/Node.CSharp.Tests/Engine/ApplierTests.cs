@@ -44,7 +44,8 @@ public sealed class ApplierTests
         var (repair, requests) = (new TaskCompletionSource<byte[]?>(), 0);
         var source = new StubValueSource { Repair = _ => ++requests == 1 ? repair.Task : throw new InvalidOperationException("a second read") };
         var state = new StubValueFile { IsDamaged = true }.MoveFrom(StoreMachine.Apply(_applier.State, [Put("a")], []));
-        var reads = new ReadGate(_mailbox, HostServices.OfProcess, Eventually.TimeLimit, Eventually.TimeLimit);
+        var reads = new ReadGate(
+            _mailbox, HostServices.OfProcess, Eventually.TimeLimit, Eventually.TimeLimit);
         var applier = new Applier(TestNode.Context(), state, _mailbox, _proposals, reads) { Values = source.Reader };
         var guard = new Compare(CompareResult.Equal, CompareTarget.Value, "a"u8.ToArray(), "b"u8.ToArray(), 0, new byte[8]);
         applier.Enqueue([Put("b"), Entry(Command.NewTxn(new TxnRequest([guard], [Operation.NewDelete(new(guard.Key, default))], [])))]);

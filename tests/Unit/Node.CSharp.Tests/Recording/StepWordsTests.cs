@@ -244,7 +244,8 @@ public sealed class StepWordsTests
             _output.Clear();
             State = RaftMachine.Step(before, input, _output);
             _written = _output.Events.OfType<Event.WriteIssued>().Select(write => write.Sequence).Append(_written).Max();
-            return [.. StepExplainer.Read(before, input, State, _output).Select(fact => _words.Describe(fact).Text)];
+            return [.. StepExplainer.Read(before, input, State, _output)
+                .Select(fact => _words.Describe(fact).Text)];
         }
 
         public string[] Receive(ulong from, ulong term, MessageBody body) =>

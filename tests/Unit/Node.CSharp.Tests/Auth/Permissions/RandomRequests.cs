@@ -45,7 +45,8 @@ internal sealed class RandomRequests(Random random, PermissionModel model)
         if (OneIn(10))
         {
             // With all keys readable or all keys writable, only the checks of the other kind decide.
-            var kind = OneOf(Common.Protos.Permission.Types.Type.Read, Common.Protos.Permission.Types.Type.Write);
+            var kind = OneOf(
+                Common.Protos.Permission.Types.Type.Read, Common.Protos.Permission.Types.Type.Write);
             return new() { PermType = kind, Key = Text("\0"), RangeEnd = Text("\0") };
         }
 
