@@ -49,9 +49,9 @@ public sealed class TierTests
     public void Dotnet_test_selects_the_standard_and_extended_tests() => Assert.Equal(
         Part.Plain, XDocument.Load("tests/Directory.Build.props").Descendants("PlainTests").Single().Value);
 
+    /// <summary>A script that prepares the tests can precede the command of a job.</summary>
     private static IEnumerable<string> ProjectsOf(string tier) =>
         from job in Enum.GetValues<Phase>().SelectMany(new Suites(Part.Named(tier)).In)
-        // A script that prepares the tests can precede the command.
         let command = job.Command.SkipWhile(word => word != "dotnet").ToArray()
         where command is ["dotnet", "test", ..]
         select Path.GetFileNameWithoutExtension(command[2]);
