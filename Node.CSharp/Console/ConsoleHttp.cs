@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Grpc.Core;
+using Kv.Common.Yaml;
 using Kv.Node.Api.Auth;
 using Kv.Node.Api.Grpc;
 using Kv.Node.Api.Http;
@@ -10,7 +11,6 @@ using Kv.Node.Console.Changes;
 using Kv.Node.Engine.Replication;
 using Kv.Node.Options;
 using Kv.Node.Protocol;
-using Kv.Yaml;
 using Microsoft.Net.Http.Headers;
 
 namespace Kv.Node.Console;
@@ -18,8 +18,8 @@ namespace Kv.Node.Console;
 /// <summary>Serves the web console under <c>/console/</c>: its files, and a few requests that the API does not support. For
 /// everything else, its pages use the API like any other client.</summary>
 internal sealed class ConsoleHttp(
-    ReplicatedStore store, NodeOptions options, RpcGate gate, ClusterFigures cluster, LeaderChange leader,
-    KeyQuestions questions, RpcCatalog rpcs, SignOuts signOuts)
+    ReplicatedStore store, NodeOptions options, RpcGate gate, ClusterStats cluster, LeaderChange leader,
+    KeyQueries requests, RpcCatalog rpcs, SignOuts signOuts)
 {
     private const string Root = "/console";
 
@@ -72,7 +72,7 @@ internal sealed class ConsoleHttp(
         headers["Referrer-Policy"] = "no-referrer";
         headers["Cross-Origin-Opener-Policy"] = "same-origin";
         headers["Cross-Origin-Resource-Policy"] = "same-origin";
-        if (questions.TryServe(context, path) is { } answering)
+        if (requests.TryServe(context, path) is { } answering)
         {
             await answering;
             return;
@@ -163,8 +163,8 @@ internal sealed class ConsoleHttp(
     /// <summary>Serves POST api/yaml to callers who may request a member's status.</summary>
     private Task ServeYamlAsync(HttpContext context) => ServeAllowedAsync(context, AccessRule.User, async () =>
     {
-        var question = await JsonSerializer.DeserializeAsync(context.Request.Body, ConsoleJson.Default.YamlQuestion, context.RequestAborted);
-        if (question?.Text is not { Length: <= YamlLengthMax } text)
+        var query = await JsonSerializer.DeserializeAsync(context.Request.Body, ConsoleJson.Default.YamlQuery, context.RequestAborted);
+        if (query?.Text is not { Length: <= YamlLengthMax } text)
         {
             await JsonErrors.WriteAsync(context.Response, StatusCode.InvalidArgument, $"expected a text of up to {YamlLengthMax} characters");
             return;

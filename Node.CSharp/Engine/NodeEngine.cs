@@ -48,7 +48,7 @@ internal sealed class NodeEngine : IAsyncDisposable
     private readonly long _recoveredBytes;
 
     public NodeEngine(
-        NodeOptions options, NodeStorage storage, IPeerNetwork network, IPeerQuestions peers, NodeMetrics metrics, HostServices host, ILogger logger)
+        NodeOptions options, NodeStorage storage, IPeerNetwork network, IPeerRequests peers, NodeMetrics metrics, HostServices host, ILogger logger)
     {
         (_storage, _network) = (storage, network);
         var (identity, clock) = (storage.Identity, host.Clock);
@@ -75,7 +75,7 @@ internal sealed class NodeEngine : IAsyncDisposable
         _membership = new(Context, storage, network, peers, _pipeline, _replication, Leases, _quotas.Members);
         Secrets = new SecretSubsystem(Context, storage.DataKeys, network, _replication, ChangeSupport).Keeper;
         Joins = new(Context, network, peers, _replication, Membership);
-        _integrity = new(Context, network, _pipeline, _replication, Transfer, _quotas.Rooms);
+        _integrity = new(Context, network, _pipeline, _replication, Transfer, _quotas.Capacities);
         Priorities =
             new PrioritySubsystem(Context, network, _pipeline, _replication, Transfer, Health).Members;
         _etcd = new(Context, network, _pipeline, _replication, _membership, _quotas.Members, Hashes);
@@ -111,7 +111,7 @@ internal sealed class NodeEngine : IAsyncDisposable
     public MemberPriorities Priorities { get; }
 
     /// <summary>Leases; requests are forwarded to the leader.</summary>
-    public LeaseKeeper Leases { get; }
+    public LeaseManager Leases { get; }
 
     /// <summary>Membership changes; requests are forwarded to the leader.</summary>
     public MembershipKeeper Membership => _membership.Keeper;

@@ -1,3 +1,5 @@
+using Kv.Common.Platform;
+using Kv.Common.Recovery;
 using Kv.Node.Diagnostics;
 using Kv.Node.Engine;
 using Kv.Node.Engine.Joining;

@@ -15,7 +15,7 @@ internal static class PeerEndpoints
         var stopping = services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping;
         var gate = new PeerGate(context, logger);
         var info = new InfoEndpoints(context);
-        var questions = new QuestionEndpoints(context, gate);
+        var requests = new RequestEndpoints(context, gate);
         var streams = new CloneGuard(context, gate, new StreamReceiver(context, isMain: true, logger, stopping));
         routes.Add(HttpMethod.Post, PeerPaths.Stream, gate.Upload(streams.HandleAsync));
         var urgent = new StreamReceiver(context, isMain: false, logger, stopping);
@@ -33,15 +33,15 @@ internal static class PeerEndpoints
         {
             routes.Add(
                 request.Method, request.Path,
-                http => etcd.TryServe(http, request) ?? questions.ServeAsync(http, request));
+                http => etcd.TryServe(http, request) ?? requests.ServeAsync(http, request));
         }
 
-        if (context.Figures is { } figures)
+        if (context.Stats is { } stats)
         {
-            Task<object?> Read(object query) => Task.FromResult<object?>(figures(((FiguresQuery)query).Since));
+            Task<object?> Read(object query) => Task.FromResult<object?>(stats(((StatsQuery)query).Since));
             routes.Add(
-                HttpMethod.Get, FiguresQuery.Request.Path,
-                http => questions.ServeAsync(http, FiguresQuery.Request, Read));
+                HttpMethod.Get, StatsQuery.Request.Path,
+                http => requests.ServeAsync(http, StatsQuery.Request, Read));
         }
 
         routes.Add(HttpMethod.Get, PeerPaths.Members, info.MembersAsync);

@@ -1,6 +1,6 @@
 using System.ComponentModel;
 using System.Net.Sockets;
-using Kv.Node.Net;
+using Kv.Common.Net;
 using Kv.PowerShell.Client.Json;
 using Kv.PowerShell.Errors;
 
@@ -36,12 +36,6 @@ internal static class KerberosLogin
         catch (Exception problem) when (LacksTicket(problem))
         {
             throw identity.NoTicket(address, KerberosAdvice.NoServiceTicket(host), problem);
-        }
-        catch (KvException refusal) when (refusal.Code == KvStatusCode.Unimplemented)
-        {
-            var message = $"{address} is too old: {KerberosAdvice.OldServer}";
-            throw new AttemptException(
-                AttemptFault.BadCredentials, RpcCode.Unauthenticated, address, message, refusal);
         }
     }
 

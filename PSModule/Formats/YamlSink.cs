@@ -2,7 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.IO;
 using System.Text.RegularExpressions;
-using Kv.Yaml;
+using Kv.Common.Yaml;
 using YamlDotNet.Core;
 using YamlDotNet.Core.Events;
 

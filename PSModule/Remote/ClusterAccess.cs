@@ -8,6 +8,7 @@ using System.Management.Automation;
 using System.Security.Cryptography.X509Certificates;
 using System.Threading;
 using System.Threading.Tasks;
+using Kv.Common.Recovery;
 using Kv.PowerShell.Client;
 using Kv.PowerShell.Client.Json;
 using Kv.PowerShell.Errors;
@@ -160,7 +161,7 @@ internal sealed class ClusterAccess : IDisposable
     public async Task<string> SaveSnapshotAsync(MachineFacts machine, string path, TimeSpan timeout)
     {
         var call = new KvCall(timeout, _stop);
-        using var download = await SnapshotDownload.OpenAsync(_client, KvEndpoint.Parse(machine.Endpoint), call).ConfigureAwait(false);
+        using var download = await JsonSnapshotDownload.OpenAsync(_client, KvEndpoint.Parse(machine.Endpoint), call).ConfigureAwait(false);
         using var file = File.Create(path);
         while (await download.CopyNextAsync(file, call).ConfigureAwait(false) > 0)
         {

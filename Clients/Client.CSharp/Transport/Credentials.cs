@@ -1,8 +1,8 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Grpc.Core;
-using Kv.Node.Net;
-using Kv.Node.Protos;
+using Kv.Common.Net;
+using Kv.Common.Protos;
 
 namespace Kv.Client.Transport;
 

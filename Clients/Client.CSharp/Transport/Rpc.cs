@@ -2,11 +2,11 @@ using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
 using Google.Protobuf;
 using Grpc.Core;
-using Kv.Node.Protos;
-using Changes = Kv.Node.Protos.Changes;
-using Secrets = Kv.Node.Protos.Secrets;
-using Security = Kv.Node.Protos.Security;
-using Kv.Node.Protos.Health;
+using Kv.Common.Protos;
+using Changes = Kv.Common.Protos.Changes;
+using Secrets = Kv.Common.Protos.Secrets;
+using Security = Kv.Common.Protos.Security;
+using Kv.Common.Protos.Health;
 
 namespace Kv.Client.Transport;
 

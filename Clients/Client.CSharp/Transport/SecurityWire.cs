@@ -1,5 +1,5 @@
 using Kv.Client.Core.Messages;
-using Proto = Kv.Node.Protos.Security;
+using Proto = Kv.Common.Protos.Security;
 
 namespace Kv.Client.Transport;
 

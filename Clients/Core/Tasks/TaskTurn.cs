@@ -3,7 +3,8 @@ using Kv.Client.Core.Messages;
 
 namespace Kv.Client.Core;
 
-/// <summary>Reports that this machine cannot start the work of a task, and that none of it has run.</summary>
+/// <summary>Reports that this machine cannot start the work of a task or the program of a lock, and that
+/// none of it has run.</summary>
 internal sealed class TaskNotStartedException(string message, Exception? cause = null)
     : Exception(message, cause);
 
@@ -164,8 +165,8 @@ internal sealed class TaskTurn(
 
     private async Task<string?> TryRecordAsync(TaskRun ended, Call call)
     {
-        var patience = ended.Outcome == TaskOutcome.Interrupted ? StoppedRecordingTime : RecordingTime;
-        using var limit = new Scope(Client.Closed).CancelAfter(Client.Runtime, patience);
+        var timeout = ended.Outcome == TaskOutcome.Interrupted ? StoppedRecordingTime : RecordingTime;
+        using var limit = new Scope(Client.Closed).CancelAfter(Client.Runtime, timeout);
         using var stopping =
             call.Stop.Register(() => limit.CancelAfter(Client.Runtime, StoppedRecordingTime));
         var recording = call with { Stop = limit.Token };

@@ -1,10 +1,10 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
+using Kv.Common.Net;
+using Kv.Common.Options;
 using Kv.Ctl.Commands;
 using Kv.Ctl.Output;
 using Kv.Ctl.V2;
-using Kv.Node.Net;
-using Kv.Node.Options;
 
 namespace Kv.Ctl.CommandLine;
 
@@ -23,9 +23,9 @@ internal static class Application
         try
         {
             if (OperatingSystem.IsLinux()
-                && arguments is [LockGuard.Command, var orders, var report, var grace, .. var program])
+                && arguments is [ProgramGuard.Command, var orders, var report, var grace, .. var program])
             {
-                return await LockGuard.ServeAsync(orders, report, grace, program);
+                return await ProgramGuard.ServeAsync(orders, report, grace, program);
             }
 
             arguments = RawText.Restore(arguments);
@@ -39,7 +39,7 @@ internal static class Application
                 : RunCommandAsync(arguments));
             return (int)ExitCode.Success;
         }
-        catch (KvException problem)
+        catch (Exception problem) when (problem is KvException or TaskNotStartedException)
         {
             if (problem.Message.Length > 0)
             {

@@ -1,3 +1,4 @@
+using Kv.Common.Protos;
 using Kv.Core.Apply;
 using Kv.Core.Auth;
 using Kv.Core.Changes;
@@ -11,9 +12,8 @@ using Kv.Node.Engine.Replication;
 using Kv.Node.Platform;
 using Kv.Node.Platform.Threads;
 using Kv.Node.Protocol;
-using Kv.Node.Protos;
 using Kv.Node.Storage.Times;
-using Wire = Kv.Node.Protos.Changes;
+using Wire = Kv.Common.Protos.Changes;
 
 namespace Kv.Node.Api.Changes;
 
@@ -166,7 +166,7 @@ internal sealed class ChangeCalls(
         // A large change that does not fit must not raise the alarm, which stops the writes that do fit.
         if (request.CheckOnly || cost > node.Options.MaxRequestBytes)
         {
-            store.RequireRoom(command, cost);
+            store.RequireSpace(command, cost);
         }
 
         if (request.CheckOnly)

@@ -5,6 +5,9 @@ using System.Text.Encodings.Web;
 using System.Text.Json;
 using Google.Protobuf;
 using Grpc.Core;
+using Kv.Common.Protos;
+using Kv.Common.Protos.Changes;
+using Kv.Common.Protos.Health;
 using Kv.Node.Api.Auth;
 using Kv.Node.Api.Kv;
 using Kv.Node.Api.Security;
@@ -13,9 +16,6 @@ using Kv.Node.Engine.Joining;
 using Kv.Node.Engine.Replication;
 using Kv.Node.Options;
 using Kv.Node.Protocol;
-using Kv.Node.Protos;
-using Kv.Node.Protos.Changes;
-using Kv.Node.Protos.Health;
 
 namespace Kv.Node.Api.Grpc;
 

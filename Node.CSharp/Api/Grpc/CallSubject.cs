@@ -4,12 +4,12 @@ using System.Text.Json;
 using System.Text.Unicode;
 using Google.Protobuf;
 using Google.Protobuf.Collections;
-using Kv.Node.Protos;
-using Kv.Node.Protos.Changes;
-using Kv.Node.Protos.Elections;
-using Kv.Node.Protos.Locks;
-using Kv.Node.Protos.Secrets;
-using Kv.Node.Protos.Security;
+using Kv.Common.Protos;
+using Kv.Common.Protos.Changes;
+using Kv.Common.Protos.Elections;
+using Kv.Common.Protos.Locks;
+using Kv.Common.Protos.Secrets;
+using Kv.Common.Protos.Security;
 
 namespace Kv.Node.Api.Grpc;
 

@@ -1,6 +1,6 @@
 using System.Text.Json;
 using Google.Protobuf;
-using Kv.Node.Protos;
+using Kv.Common.Protos;
 
 namespace Kv.Node.Api.Grpc;
 

@@ -1,10 +1,10 @@
 using System.Text.Json;
 using Google.Protobuf;
+using Kv.Common.Protos;
+using Kv.Common.Protos.Changes;
+using Kv.Common.Protos.Secrets;
 using Kv.Core.Secrets;
 using Kv.Node.Api.Secrets;
-using Kv.Node.Protos;
-using Kv.Node.Protos.Changes;
-using Kv.Node.Protos.Secrets;
 
 namespace Kv.Node.Api.Grpc;
 

@@ -1,7 +1,7 @@
 using System.Text;
 using Kv.Client.Core;
+using Kv.Common.Recovery;
 using Kv.Core.Apply;
-using Kv.Core.Mvcc;
 using Kv.Node.Storage.Values;
 
 namespace Kv.Node.Api.Inventories;
@@ -25,10 +25,10 @@ internal sealed class TaskRecords
     public static async Task<InventoryTask[]?> ListAsync(
         StoreState state, ValueReader values, CancellationToken token)
     {
-        const int KeysMax = TaskKeys.CountMax * CountMax;
-        var (_, reply) = state.Folder(new FolderRequest(Root, KeyBytes.PrefixEnd(Root)) { Limit = KeysMax });
+        var scan = new TaskScan(state, values);
+        scan.Add(Root, KeyBytes.PrefixEnd(Root));
         var records = new TaskRecords();
-        foreach (var row in reply.Items.Select(item => item.Row))
+        foreach (var row in scan.Names.SelectMany(keys => keys))
         {
             try
             {
@@ -45,7 +45,7 @@ internal sealed class TaskRecords
             }
         }
 
-        return reply.Next.IsEmpty ? records.List() : null;
+        return scan.IsWhole ? records.List() : null;
     }
 
     /// <summary>Records the latest value of a key for which <see cref="IsRecord"/> is true. A deletion has an
@@ -66,7 +66,3 @@ internal sealed class TaskRecords
     /// <summary>Returns null if there are too many tasks.</summary>
     public InventoryTask[]? List() => _tasks.Count > CountMax ? null : [.. _tasks.Values];
 }
-
-/// <summary>A scheduled task with the last attempt at its latest occurrence.</summary>
-/// <param name="Occurrence">In milliseconds since 1970.</param>
-internal sealed record InventoryTask(string Name, long Occurrence, int Attempt, string Outcome);

@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
 using Grpc.Core;
+using Kv.Common.Protos;
 using Kv.Core.Apply;
 using Kv.Core.Auth;
 using Kv.Core.Mvcc;
@@ -10,13 +11,12 @@ using Kv.Node.Engine.Leases;
 using Kv.Node.Engine.Replication;
 using Kv.Node.Platform;
 using Kv.Node.Protocol;
-using Kv.Node.Protos;
 
 namespace Kv.Node.Api.Lease;
 
 /// <summary>Handles the Lease service for gRPC and JSON. Methods throw <see cref="EtcdException"/>. The log contains leases and
 /// their keys, but only the leader tracks their remaining time.</summary>
-internal sealed class LeaseCalls(ReplicatedStore store, LeaseKeeper leases, ResponseHeaders headers)
+internal sealed class LeaseCalls(ReplicatedStore store, LeaseManager leases, ResponseHeaders headers)
 {
     /// <summary>Maximum time to live in seconds, as in etcd.</summary>
     public const long TtlMax = 9_000_000_000;

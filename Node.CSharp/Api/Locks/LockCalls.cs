@@ -1,3 +1,4 @@
+using Kv.Common.Protos;
 using Kv.Core.Auth;
 using Kv.Node.Api.Grpc;
 using Kv.Node.Api.Kv;
@@ -5,15 +6,14 @@ using Kv.Node.Api.Lease;
 using Kv.Node.Engine.Leases;
 using Kv.Node.Platform;
 using Kv.Node.Protocol;
-using Kv.Node.Protos;
-using Kv.Node.Protos.Locks;
+using Kv.Common.Protos.Locks;
 
 namespace Kv.Node.Api.Locks;
 
 /// <summary>Handles the Lock service. Methods throw <see cref="EtcdException"/>. The caller holds the lock for as long as the
 /// returned key exists. The key is deleted when its lease ends.</summary>
 internal sealed class LockCalls(
-    LockQueue queue, LeaseKeeper keeper, LeaseCalls leases, KvCalls kv, ResponseHeaders headers)
+    ServerLockQueue queue, LeaseManager keeper, LeaseCalls leases, KvCalls kv, ResponseHeaders headers)
 {
     /// <summary>Waits until the caller's lease holds the lock. Returns immediately if it already does.</summary>
     public async ValueTask<LockResponse> LockAsync(LockRequest request, Caller caller, CallToken token)

@@ -1,12 +1,12 @@
 using Google.Protobuf;
 using Grpc.Core;
+using Kv.Common.Protos.Security;
 using Kv.Core.Auth;
 using Kv.Node.Api.Grpc;
 using Kv.Node.Diagnostics;
 using Kv.Node.Platform;
 using Kv.Node.Platform.Threads;
 using Kv.Node.Protocol;
-using Kv.Node.Protos.Security;
 
 namespace Kv.Node.Api.Security;
 

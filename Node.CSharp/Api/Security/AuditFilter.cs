@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Text;
 using Kv.Client.Core;
 using Kv.Client.Transport;
-using Kv.Node.Protos.Security;
+using Kv.Common.Protos.Security;
 
 namespace Kv.Node.Api.Security;
 

@@ -3,7 +3,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using Google.Protobuf;
 using Kv.Client.Core;
-using Kv.Node.Protos.Security;
+using Kv.Common.Protos.Security;
 
 namespace Kv.Node.Api.Security;
 

@@ -1,6 +1,6 @@
 using Google.Protobuf;
+using Kv.Common.Protos.Security;
 using Kv.Node.Diagnostics;
-using Kv.Node.Protos.Security;
 using Microsoft.Win32.SafeHandles;
 
 namespace Kv.Node.Api.Security;

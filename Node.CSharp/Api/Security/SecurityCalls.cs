@@ -1,5 +1,6 @@
 using Google.Protobuf;
 using Grpc.Core;
+using Kv.Common.Protos.Security;
 using Kv.Core.Apply;
 using Kv.Core.Auth;
 using Kv.Core.Mvcc;
@@ -10,7 +11,6 @@ using Kv.Node.Engine.Secrets;
 using Kv.Node.Options;
 using Kv.Node.Platform;
 using Kv.Node.Protocol;
-using Kv.Node.Protos.Security;
 using KeyBytes = Kv.Client.Core.KeyBytes;
 
 namespace Kv.Node.Api.Security;
@@ -104,7 +104,7 @@ internal sealed class SecurityCalls(
     public ValueTask<ListSettingsResponse> ListSettingsAsync(
         ListSettingsRequest request, Caller caller, CallToken token)
     {
-        var settings = EffectiveConfiguration.List(options).Select(setting => new Protos.Security.Setting
+        var settings = EffectiveConfiguration.List(options).Select(setting => new Common.Protos.Security.Setting
         {
             Name = setting.Flag.Name,
             Value = setting.Value,

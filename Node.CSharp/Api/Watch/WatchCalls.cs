@@ -1,7 +1,7 @@
 using Grpc.Core;
+using Kv.Common.Protos;
 using Kv.Node.Api.Auth;
 using Kv.Node.Api.Grpc;
-using Kv.Node.Protos;
 
 namespace Kv.Node.Api.Watch;
 
@@ -22,7 +22,7 @@ internal sealed class WatchCalls(WatchHub hub, WatchSettings settings, ResponseH
         var own = identity.WantsFrequentProgress
             ? settings with { ProgressInterval = FrequentProgress }
             : settings;
-        using var stream = new WatchStream(hub, own, _header, responses, identity);
+        using var stream = new ServerWatchStream(hub, own, _header, responses, identity);
         await stream.RunAsync(requests, token);
     }
 }

@@ -141,7 +141,7 @@ internal sealed class MembershipKeeper(
                 return await PassAsync(request, token);
             }
 
-            await quotas.RequireRoomAsync(request.Id, token);
+            await quotas.RequireSpaceAsync(request.Id, token);
         }
 
         var result = await replication.Calls.AskOtherLeaderAsync(
@@ -157,7 +157,7 @@ internal sealed class MembershipKeeper(
         return result;
     }
 
-    private static async Task<MembershipResult?> ForwardAsync(IPeerQuestions peers, PeerAddress leader, MembershipRequest request, CancellationToken token)
+    private static async Task<MembershipResult?> ForwardAsync(IPeerRequests peers, PeerAddress leader, MembershipRequest request, CancellationToken token)
     {
         var reply = await peers.AskAsync(leader, PeerCatalog.ChangeMembership, MembershipRequestDocument.Of(request), token);
         return reply.Outcome == PeerOutcome.NoResponse ? throw EtcdErrors.TimeoutDueToConnectionLost : reply.Value?.ToResult();
@@ -203,7 +203,7 @@ internal sealed class MembershipKeeper(
         try
         {
             await RequireLiveLearnerAsync(CommandOf(request), token);
-            await quotas.RequireRoomAsync(request.Id, token);
+            await quotas.RequireSpaceAsync(request.Id, token);
             var result = await ProposeAsync(request, token);
             node.Metrics.LearnerPromotions.Inc();
             return result;
@@ -225,7 +225,7 @@ internal sealed class MembershipKeeper(
         pipeline.Mailbox.Propose(new LoopProposal(ReadOnlyMemory<byte>.Empty, requested.Term), runInline: false);
 
         // Half of the timeout, so that the caller receives the reason before it gives up.
-        var patience = node.RequestTimeout / 2;
+        var timeLimit = node.RequestTimeout / 2;
         StoreError error;
         do
         {
@@ -236,7 +236,7 @@ internal sealed class MembershipKeeper(
                 throw new ChangeRefusedException(Refusal.NoLeader);
             }
         }
-        while (error == StoreError.LearnerNotReady && node.Clock.GetElapsedTime(started) < patience);
+        while (error == StoreError.LearnerNotReady && node.Clock.GetElapsedTime(started) < timeLimit);
 
         StoreErrors.ThrowIfAny(error);
     }

@@ -18,8 +18,8 @@ internal sealed class MembershipSubsystem
     private readonly ReplicatedStore _store;
 
     public MembershipSubsystem(
-        NodeContext node, NodeStorage storage, IPeerNetwork network, IPeerQuestions peers, PipelineSubsystem pipeline,
-        ReplicationSubsystem replication, LeaseKeeper leases, MemberQuotas quotas)
+        NodeContext node, NodeStorage storage, IPeerNetwork network, IPeerRequests peers, PipelineSubsystem pipeline,
+        ReplicationSubsystem replication, LeaseManager leases, MemberQuotas quotas)
     {
         (_node, _pipeline, _store) = (node, pipeline, replication.Store);
         var (leadership, raft, calls) = (replication.Leadership, replication.Raft, replication.Calls);

@@ -14,7 +14,7 @@ namespace Kv.Node.Engine.Snapshots;
 /// <param name="open">Creates a reader of the log.</param>
 /// <param name="latest">Returns the latest state of Raft.</param>
 internal sealed class LogSender(
-    NodeContext node, WalOptions options, Func<AppliedLog> open, SnapshotKeeper snapshots, IPeerNetwork network, IPeerQuestions peers,
+    NodeContext node, WalOptions options, Func<AppliedLog> open, SnapshotKeeper snapshots, IPeerNetwork network, IPeerRequests peers,
     Func<RaftState> latest)
 {
     /// <summary>How long an interrupted transfer waits for the other member. Until then, the leader keeps the
@@ -139,7 +139,7 @@ internal sealed class LogSender(
         while (request is not null)
         {
             var (read, bytes) = (new List<Entry>(), 0L);
-            while (cursor.HasNext && request.HasRoom(read.Count, bytes))
+            while (cursor.HasNext && request.HasSpace(read.Count, bytes))
             {
                 read.Add(cursor.Next());
                 bytes += read[^1].Data.Length;

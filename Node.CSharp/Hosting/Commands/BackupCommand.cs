@@ -2,12 +2,13 @@ using System.Globalization;
 using System.Text;
 using System.Text.Json;
 using Kv.Client.Core;
+using Kv.Common.Options;
+using Kv.Common.Platform;
 using Kv.Core.Mvcc;
 using Kv.Node.Api.Inventories;
 using Kv.Node.Api.Json;
 using Kv.Node.Api.Kv;
 using Kv.Node.Options;
-using Kv.Node.Platform;
 using Kv.Node.Storage;
 using Kv.Node.Storage.Backups;
 using Kv.Node.Storage.Values;
@@ -128,7 +129,7 @@ internal static class BackupCommand
             BackupSource.Warn(DataKeyFile.Notice("the backup", names, DataKeyFile.CtlCommand));
         }
 
-        var inventory = await Inventory.OfAsync(state, ValueReader.Local, CancellationToken.None);
+        var inventory = await StateInventory.OfAsync(state, ValueReader.Local, CancellationToken.None);
         var report = new BackupReport(
             $"{state.ClusterId:x}", state.Revision, state.AppliedIndex, state.AppliedTerm,
             BackupNames.Text(restored.Second), state.SizeBytes)

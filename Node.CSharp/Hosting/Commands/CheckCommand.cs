@@ -1,4 +1,6 @@
 using System.Text.Json;
+using Kv.Common.Net;
+using Kv.Common.Recovery;
 using Kv.Node.Options;
 
 namespace Kv.Node.Hosting.Commands;

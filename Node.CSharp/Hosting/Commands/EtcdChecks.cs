@@ -1,4 +1,5 @@
 using System.Text;
+using Kv.Common.Recovery;
 using Kv.Node.Engine.EtcdInterop;
 using Kv.Node.Engine.Integrity;
 using Kv.Node.Engine.Requests;
@@ -78,7 +79,7 @@ internal static class EtcdChecks
     /// have.</summary>
     private static async Task<(KeySpaceHash? Theirs, KeySpaceHash? Ours)> HashesAsync(HttpClient client, Uri other, Uri own, long revision)
     {
-        var theirs = await HashQuestion.AskAsync(asked => AskAsync(client, other, asked), revision, TimeProvider.System, default);
+        var theirs = await HashFetcher.AskAsync(asked => AskAsync(client, other, asked), revision, TimeProvider.System, default);
         return (theirs, theirs is null ? null : (await AskAsync(client, own, theirs.Revision)).At(theirs.Revision));
     }
 
@@ -90,7 +91,7 @@ internal static class EtcdChecks
         {
             Content = new StringContent($$"""{"revision":{{revision}}}""", Encoding.UTF8, "application/json"),
         };
-        using var limit = new CancellationTokenSource(NodeChecks.PeerPatience);
+        using var limit = new CancellationTokenSource(NodeChecks.PeerTimeout);
         try
         {
             using var answer = await client.SendAsync(request, limit.Token);

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Grpc.Core;
+using Kv.Common.Recovery;
 using Kv.Core.Apply;
 using Kv.Node.Engine.Membership;
 using Kv.Node.Engine.Replication;
@@ -62,20 +63,20 @@ internal static class QuotaCheck
         var disk = DiskSpace.Of(options.DataDir);
         var quota = new StoreQuota(options, disk, NullLogger.Instance);
         var reserve = DiskReserve.BytesFor(options, disk.Size, snapshotBytes);
-        return quota.RoomOf(snapshot) is { IsExceeded: true } room
-            ? $"the last snapshot has {room.Size} bytes, and the {(quota.Own.IsBoundByMemory(snapshot) ? "memory" : "quota")} allows {room.Quota}: writes may fail"
+        return quota.CapacityOf(snapshot) is { IsExceeded: true } capacity
+            ? $"the last snapshot has {capacity.Size} bytes, and the {(quota.Own.IsBoundByMemory(snapshot) ? "memory" : "quota")} allows {capacity.Quota}: writes may fail"
             : disk.Free < reserve ? $"the disk has {disk.Free >> 20} MiB free, and writes need a reserve of {reserve >> 20} MiB" : null;
     }
 
     private static async Task<Answer> AskAsync(string name, Uri url, HttpClient client, NodeTls tls)
     {
-        using var limit = new CancellationTokenSource(NodeChecks.PeerPatience);
+        using var limit = new CancellationTokenSource(NodeChecks.PeerTimeout);
         MemberDocument[]? members;
         try
         {
-            if (await ReadAsync(PeerCatalog.Room.Path, CatalogJson.Default.StoreRoom) is { } room)
+            if (await ReadAsync(PeerCatalog.Capacity.Path, CatalogJson.Default.StoreCapacity) is { } capacity)
             {
-                return new(name, room.Size);
+                return new(name, capacity.Size);
             }
 
             members = await ReadAsync(PeerPaths.Members, PeerJson.Default.MemberDocumentArray);
@@ -111,7 +112,7 @@ internal static class QuotaCheck
             return new(name, Problem: "its client URL is a Unix socket");
         }
 
-        using var limit = new CancellationTokenSource(NodeChecks.PeerPatience);
+        using var limit = new CancellationTokenSource(NodeChecks.PeerTimeout);
         using var port = new EtcdClientPort(clientUrl, tls);
         try
         {

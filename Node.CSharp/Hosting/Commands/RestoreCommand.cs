@@ -1,3 +1,5 @@
+using Kv.Common.Options;
+using Kv.Common.Recovery;
 using Kv.Core.Apply;
 using Kv.Node.Diagnostics;
 using Kv.Node.Engine.Joining;

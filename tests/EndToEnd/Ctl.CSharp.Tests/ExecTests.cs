@@ -41,7 +41,7 @@ public sealed class ExecTests(TwoStores servers)
 
         process.Terminate();
 
-        await process.WaitForExitAsync().WaitAsync(Eventually.Patience);
+        await process.WaitForExitAsync().WaitAsync(Eventually.TimeLimit);
         // If the program inherited an ignored SIGPIPE, "yes" would report a broken pipe.
         Assert.Equal((7, ""), (process.ExitCode, await process.StandardError.ReadToEndAsync()));
     }
@@ -97,6 +97,17 @@ public sealed class ExecTests(TwoStores servers)
 
         var variables = result.Output.Split('\n').Where(line => Regex.IsMatch(line, "^(Hosts|Ports)__"));
         Assert.Equal(["Hosts__0=live", "Ports__0=1", "Ports__1=3"], variables.Order());
+    }
+
+    [Fact]
+    public async Task Later_items_with_a_gap_are_not_a_list_and_replace_only_themselves()
+    {
+        await PutAsync("whole/Codes/0=a", "whole/Codes/1=b", "gaps/Codes/0=c", "gaps/Codes/2=d");
+
+        var result = await ExecAsync("--prefix=whole/ --prefix=gaps/ -- env");
+
+        var variables = result.Output.Split('\n').Where(line => Regex.IsMatch(line, "^Codes__"));
+        Assert.Equal(["Codes__0=c", "Codes__1=b", "Codes__2=d"], variables.Order());
     }
 
     [Fact]

@@ -1,6 +1,7 @@
 // An in-memory disk that loses unsynced data. A crash happens after a set number of operations. Name changes survive in
 // order up to some point, as with a journaling file system. Each sector of a file may have any version that it had
 // since the last sync.
+using Kv.Common.Platform;
 using Kv.Node.Platform;
 
 namespace Kv.Node.Doubles;
@@ -83,7 +84,7 @@ internal sealed class FaultDisk : IDisk
     {
         path = DiskPath.Of(path);
         Step();
-        RequireRoom(FullFor.Create, path);
+        RequireSpace(FullFor.Create, path);
         RequireUnused(path);
         var file = new FaultFile(this);
         ChangeNames(names => names[path] = file);
@@ -116,7 +117,7 @@ internal sealed class FaultDisk : IDisk
     {
         (from, to) = (DiskPath.Of(from), DiskPath.Of(to));
         Step();
-        RequireRoom(FullFor.Rename, from);
+        RequireSpace(FullFor.Rename, from);
         RequireUnused(from);
         RequireUnused(to);
         var file = Find(from);
@@ -209,7 +210,7 @@ internal sealed class FaultDisk : IDisk
         file.MakeDurable();
     }
 
-    internal void RequireRoom(FullFor operation, string path)
+    internal void RequireSpace(FullFor operation, string path)
     {
         if (Full.HasFlag(operation))
         {

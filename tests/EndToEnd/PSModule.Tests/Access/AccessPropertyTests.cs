@@ -73,7 +73,7 @@ public sealed class AccessPropertyTests
     private static async Task AssertEtcdRuleAgreesAsync(AccessServer server, Random random)
     {
         var client = server.Shell.Run("Get-KvConnection").Single<KvConnection>().Client;
-        var call = new KvCall(Eventually.Patience, CancellationToken.None);
+        var call = new KvCall(Eventually.TimeLimit, CancellationToken.None);
         var policy = (await client.ReadPolicyAsync(call)).Policy;
         for (var i = 0; i < 30; i++)
         {

@@ -26,7 +26,7 @@ public sealed class ScriptTests
     public Task The_cluster_of_the_quick_start_has_three_members() => RunAsync("""
         dotnet pwsh -Command '
           $ErrorActionPreference = "Stop"; Import-Module ./artifacts/Kv/Kv.psd1
-          . ./tests/Support/Harness/patience.ps1
+          . ./tests/Support/Harness/timeouts.ps1
           '"$(documented README.md New-KvCluster)" | grep -o 'demo-n[0-9]' | sort -u | wc -l | grep -x 3
         """);
 
@@ -71,14 +71,11 @@ public sealed class ScriptTests
 
     /// <summary>SELinux's policies give the type bin_t to everything below /usr/local/bin.</summary>
     [Fact]
-    public Task An_earlier_installation_moves_to_a_folder_from_which_SELinux_starts_services() => RunAsync("""
-        mkdir -p /usr/local/lib/kvnode
-        ln -sfn ../lib/kvnode/kvnode /usr/local/bin/kvnode
+    public Task The_program_is_in_a_folder_from_which_SELinux_starts_services() => RunAsync("""
         scripts/install-service.sh
         program=$(sed -n 's/^ExecStart=\([^ ]*\).*/\1/p' /etc/systemd/system/kvnode.service)
         readlink -f "$program" | grep ^/usr/local/bin/
         test /usr/local/bin/kvnode -ef "$program"
-        test ! -e /usr/local/lib/kvnode
         kvctl put greeting hello
         """);
 
@@ -174,7 +171,7 @@ public sealed class ScriptTests
         printf 'Key,Value\napp/color,blue\n' >settings.csv
         {
           echo '$ErrorActionPreference = "Stop"; $ConfirmPreference = "None"; Import-Module ./artifacts/Kv/Kv.psd1'
-          echo '. ./tests/Support/Harness/patience.ps1'
+          echo '. ./tests/Support/Harness/timeouts.ps1'
           documented docs/powershell.md 'New-KvCluster -Count'
           echo 'Get-KvNode | Start-KvNode | Wait-KvCluster; Connect-KvCluster'
           for text in Import-Csv -Drive -IfModRevision Invoke-KvTransaction Use-KvLock \

@@ -13,7 +13,7 @@ using V3Electionpb;
 using V3Lockpb;
 using Xunit;
 using Xunit.Abstractions;
-using Protos = Own::Kv.Node.Protos;
+using Protos = Own::Kv.Common.Protos;
 
 namespace ServerTests;
 
@@ -478,7 +478,7 @@ public sealed class AuthWalkTests(ITestOutputHelper output)
         }
 
         using var call = channel.CreateCallInvoker().AsyncDuplexStreamingCall(
-            method, null, new CallOptions(metadata, DateTime.UtcNow + Eventually.Patience));
+            method, null, new CallOptions(metadata, DateTime.UtcNow + Eventually.TimeLimit));
         try
         {
             await call.RequestStream.WriteAsync(request.ToByteArray());
@@ -523,7 +523,7 @@ public sealed class AuthWalkTests(ITestOutputHelper output)
 
         using var response = await http.SendAsync(message, HttpCompletionOption.ResponseHeadersRead);
         using var lines = new StreamReader(await response.Content.ReadAsStreamAsync());
-        using var limit = new CancellationTokenSource(Eventually.Patience);
+        using var limit = new CancellationTokenSource(Eventually.TimeLimit);
         var line = await lines.ReadLineAsync(limit.Token) ?? "";
         Assert.DoesNotContain("Not Found", line, StringComparison.Ordinal);
         return line;

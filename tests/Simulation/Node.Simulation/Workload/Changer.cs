@@ -1,9 +1,9 @@
 using Google.Protobuf;
 using Grpc.Core;
+using Kv.Common.Protos;
 using Kv.Core.Auth;
 using Kv.Node.Protocol;
-using Kv.Node.Protos;
-using Kv.Node.Protos.Changes;
+using Kv.Common.Protos.Changes;
 using Kv.Simulation.Checkers;
 using Kv.Simulation.Cluster;
 using Kv.Simulation.Network;
@@ -57,7 +57,7 @@ internal sealed class Changer(World world, History history, int number) : Client
         }
 
         var caller = Caller.User($"user{Number}", 0, $"principal{Number}").WithComment(comment);
-        var operation = History.Call(Number, request, AnyMember(), patience: null);
+        var operation = History.Call(Number, request, AnyMember(), timeLimit: null);
         while (!IsStopping)
         {
             var answer = await ApplyAsync(request, caller);
@@ -89,7 +89,7 @@ internal sealed class Changer(World world, History history, int number) : Client
 
     private Task<Answer<TxnResponse>> ApplyAsync(ApplyRequest request, Caller caller) => AskAsync(
         AnyMember(), services => services.Changes.ApplyAsync(request, caller, default).AsTask(),
-        NextPatience());
+        NextTimeout());
 
     private async Task ListAsync()
     {

@@ -1,5 +1,5 @@
+using Kv.Common.Protos;
 using Kv.Core.Auth;
-using Kv.Node.Protos;
 using Kv.Simulation.Cluster;
 using Kv.Simulation.Network;
 using Kv.Simulation.Time;
@@ -15,7 +15,7 @@ internal sealed class SteadyClient(World world, History history, int number, Sim
     private readonly long _election = world.Swarm.ElectionMs * VirtualTime.Millisecond;
     private int _writes;
 
-    protected override long NextPatience() => Math.Max(_election, writeLimit / 3);
+    protected override long NextTimeout() => Math.Max(_election, writeLimit / 3);
 
     protected override async Task WorkAsync()
     {

@@ -1,6 +1,7 @@
 using System.Threading.Channels;
 using Google.Protobuf;
 using Grpc.Core;
+using Kv.Common.Protos;
 using Kv.Core.Apply;
 using Kv.Node.Api.Auth;
 using Kv.Node.Api.Grpc;
@@ -9,9 +10,8 @@ using Kv.Node.Api.Responses;
 using Kv.Node.Api.Watch;
 using Kv.Node.Engine.Pipeline;
 using Kv.Node.Platform;
-using Kv.Node.Protos;
-using Kv.Node.Protos.Elections;
-using Kv.Node.Protos.Locks;
+using Kv.Common.Protos.Elections;
+using Kv.Common.Protos.Locks;
 using Kv.Node.Tests.Leases;
 using Xunit;
 using static Kv.Node.Tests.Grpc.Requests;
@@ -80,7 +80,7 @@ public sealed class ConcurrencyApiTests(NodeFixture fixture) : IClassFixture<Nod
             await engine.PutAsync("x");
             await engine.Store.ProposeOwnAsync(Command.NewCompact(engine.Store.State.Revision), default);
         });
-        using var ending = new CancellationTokenSource(RunningNode.Patience);
+        using var ending = new CancellationTokenSource(RunningNode.TimeLimit);
         var observing = new ElectionCalls(
             engine.Store, null!, hub, null!, null!, new ResponseHeaders(engine.Store, engine.Context, engine.Leadership), loader).ObserveAsync(
             new LeaderRequest { Name = Text("throne") }, observer, CallIdentity.Node, ending.Token);

@@ -1,8 +1,8 @@
 using System.Text;
 using Google.Protobuf;
+using Kv.Common.Protos.Security;
 using Kv.Node.Api.Security;
 using Kv.Node.Diagnostics;
-using Kv.Node.Protos.Security;
 using Xunit;
 
 namespace Kv.Node.Tests.Security;

@@ -4,11 +4,11 @@ using System.Net.Http.Json;
 using System.Text.Json.Nodes;
 using Google.Protobuf;
 using Grpc.Core;
-using Kv.Node.Protos;
-using Kv.Node.Protos.Changes;
-using Kv.Node.Protos.Elections;
-using Kv.Node.Protos.Locks;
-using Kv.Node.Protos.Secrets;
+using Kv.Common.Protos;
+using Kv.Common.Protos.Changes;
+using Kv.Common.Protos.Elections;
+using Kv.Common.Protos.Locks;
+using Kv.Common.Protos.Secrets;
 using Xunit;
 using static Kv.Node.Tests.Grpc.Requests;
 
@@ -276,7 +276,7 @@ internal sealed partial class PermissionRun
         var (key, end) = _random.Interval();
         end = end.IsEmpty ? Zero : end;
         var path = _random.OneOf("folder", "search", "changes", "queues", "leases");
-        var question = new JsonObject
+        var query = new JsonObject
         {
             ["key"] = key.ToBase64(),
             ["rangeEnd"] = end.ToBase64(),
@@ -288,11 +288,11 @@ internal sealed partial class PermissionRun
             ["to"] = _revision,
         };
         using var request = new HttpRequestMessage(HttpMethod.Post, $"console/api/{path}");
-        request.Content = JsonContent.Create(question);
+        request.Content = JsonContent.Create(query);
         request.Headers.TryAddWithoutValidation("Authorization", _user.Token);
         using var response = await _node.Http.SendAsync(request);
         var answer = JsonNode.Parse(await response.Content.ReadAsStringAsync())!;
-        var context = $"{Position}: {path} {question.ToJsonString()} returned {answer.ToJsonString()}";
+        var context = $"{Position}: {path} {query.ToJsonString()} returned {answer.ToJsonString()}";
         Assert.True(response.StatusCode is HttpStatusCode.OK or HttpStatusCode.Forbidden, context);
         Assert.True(KeysInJson(answer).All(found => _model.MayRead(found)), context);
         foreach (var lease in answer["leases"]?.AsArray() ?? [])

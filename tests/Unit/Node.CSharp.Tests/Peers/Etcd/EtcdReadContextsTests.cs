@@ -4,7 +4,7 @@ using Kv.Node.Peers;
 using Kv.Node.Peers.Etcd;
 using Microsoft.AspNetCore.Http;
 using Xunit;
-using Wire = Kv.Node.Protos.Raft;
+using Wire = Kv.Common.Protos.Raft;
 
 namespace Kv.Node.Tests.Peers.Etcd;
 
@@ -24,8 +24,8 @@ public sealed class EtcdReadContextsTests
         follower.Transport.Send(Request(7));
         follower.Transport.Send(Request(7));
 
-        var first = await posted.Reader.ReadAsync().AsTask().WaitAsync(Eventually.Patience);
-        var second = await posted.Reader.ReadAsync().AsTask().WaitAsync(Eventually.Patience);
+        var first = await posted.Reader.ReadAsync().AsTask().WaitAsync(Eventually.TimeLimit);
+        var second = await posted.Reader.ReadAsync().AsTask().WaitAsync(Eventually.TimeLimit);
         Assert.NotEqual(first.Entries[0].Data, second.Entries[0].Data);
         foreach (var request in new[] { first, second })
         {
