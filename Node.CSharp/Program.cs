@@ -44,6 +44,8 @@ try
             return await BackupCommand.RunAsync(rest);
         case [CheckCommand.Name, .. var rest]:
             return await CheckCommand.RunAsync(rest);
+        case [EditConfigCommand.Name, .. var rest]:
+            return EditConfigCommand.Run(rest);
         case [CertificateCommand.Name, .. var rest]:
             return CertificateCommand.Run(rest);
         case [CheckCertificateCommand.Name, .. var rest]:

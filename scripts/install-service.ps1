@@ -122,19 +122,19 @@ function Update-Path([switch] $Remove) {
     [Environment]::SetEnvironmentVariable('kvnode-path', $null, 'Machine')
 }
 
-# Replaces a top-level key, including the lines of its list, or appends it.
-function Set-Setting([string] $Key, [string] $Value) {
-    $rest = ([System.IO.File]::ReadAllText($settings).TrimEnd() + "`n") -replace "(?m)^${Key}:.*\n(([ \t]|- ).*\n)*"
-    [System.IO.File]::WriteAllText($settings, "$rest${Key}: `"$Value`"`n")
-}
-
 # Returns the program in a folder that starts the node. A platform-independent one needs dotnet, which the folder may include.
 function Get-Launcher([string] $Folder) {
     @(@('kvnode.exe', 'dotnet/dotnet.exe' | ForEach-Object { Join-Path $Folder $_ } | Where-Object { Test-Path -LiteralPath $_ }) + 'dotnet')[0]
 }
 
-function Get-DataDirectory {
-    if ([System.IO.File]::ReadAllText($settings) -match '(?m)^data-dir: *["'']?(.*?)["'']?( +#.*)?\s*$') { $Matches[1] }
+function Invoke-Node([string] $Line) {
+    $folder = Convert-Path -LiteralPath $From
+    $launcher = Get-Launcher $folder
+    Invoke-Tool $launcher $(if ($launcher -like '*kvnode.exe') { $Line } else { "`"$(Join-Path $folder 'kvnode.dll')`" $Line" })
+}
+
+function Get-DataDirectory([string] $File = $settings) {
+    if ([System.IO.File]::ReadAllText($File) -match '(?m)^data-dir: *["'']?(.*?)["'']?( +#.*)?\s*$') { $Matches[1] }
 }
 
 if ($Uninstall) {
@@ -162,23 +162,37 @@ if ($Config -and (Test-Path -LiteralPath $Config -PathType Container)) {
     $Config = Join-Path $Config 'kvnode.yaml'
 }
 $Config, $ClusterKeyFile | Where-Object { $_ -and -not (Test-Path -LiteralPath $_ -PathType Leaf) } | ForEach-Object { throw "There is no file $_." }
-if ($ClusterKeyFile -or $Join -or $HostName) {
-    $base = if ($Config) { $Config } else { $settings }
-    if (Test-Path -LiteralPath $base) {
-        if (-not (Select-String '^[a-z-]+:' -LiteralPath $base -Quiet)) { throw "Cannot add settings to $base. Save it as YAML, with one key per line." }
-    }
-    elseif (-not ($ClusterKeyFile -and $Join)) { throw 'A new installation needs both -ClusterKeyFile and -Join, or a configuration.' }
+$base = if ($Config) { Convert-Path -LiteralPath $Config } else { $settings }
+$isEdited = $ClusterKeyFile -or $Join -or $HostName
+if ($isEdited -and -not (Test-Path -LiteralPath $base) -and -not ($ClusterKeyFile -and $Join)) {
+    throw 'A new installation needs both -ClusterKeyFile and -Join, or a configuration.'
 }
 if (-not $PSCmdlet.ShouldProcess($Name, 'Install')) { return }
 
+# The settings are edited first, so that an invalid file stops the script before it has changed anything.
+if ($isEdited) {
+    $temporary = [System.IO.Path]::GetTempFileName()
+    try {
+        if (Test-Path -LiteralPath $base) { [System.IO.File]::WriteAllBytes($temporary, [System.IO.File]::ReadAllBytes($base)) }
+        else { [System.IO.File]::WriteAllText($temporary, '# Every flag in kvnode --help is a valid key here.') }
+        # An existing member may have its data in the default folder. With data in System32, kvnode refuses to start.
+        $hasData = (Get-DataDirectory $temporary) -or (Test-Path "$data/*.kv", "$env:SystemRoot/System32/*.kv" | Where-Object { $_ })
+        $changes = @(
+            if ($HostName) { "host=$HostName" }
+            if ($Join) { "join=$($Join -join ',')" }
+            if ($ClusterKeyFile) { 'cluster-key-file=kv.key' }
+            if ($ClusterKeyFile -and -not $hasData) { 'data-dir=data' }
+        )
+        Invoke-Node ('edit-config "{0}" --set "{1}"' -f $temporary, ($changes -join '" --set "'))
+        $edited = [System.IO.File]::ReadAllBytes($temporary)
+    }
+    finally { Remove-Item -LiteralPath $temporary }
+}
 if ($ClusterKeyFile) {
     # This also rejects an invalid key before it replaces the installed one.
     $temporary = [System.IO.Path]::GetTempFileName()
     try {
-        $line = 'cluster-key ca "{0}" --ca-file "{1}"' -f (Convert-Path -LiteralPath $ClusterKeyFile), $temporary
-        $folder = Convert-Path -LiteralPath $From
-        $launcher = Get-Launcher $folder
-        Invoke-Tool $launcher $(if ($launcher -like '*kvnode.exe') { $line } else { "`"$(Join-Path $folder 'kvnode.dll')`" $line" })
+        Invoke-Node ('cluster-key ca "{0}" --ca-file "{1}"' -f (Convert-Path -LiteralPath $ClusterKeyFile), $temporary)
         $keyFiles = @{ 'kv.key' = [System.IO.File]::ReadAllBytes((Convert-Path -LiteralPath $ClusterKeyFile)); 'ca.crt' = [System.IO.File]::ReadAllBytes($temporary) }
     }
     finally { Remove-Item -LiteralPath $temporary }
@@ -209,11 +223,14 @@ Remove-Item -LiteralPath "$program.old" -Recurse -Force -ErrorAction SilentlyCon
 # Runbooks for etcd work unchanged. If its own client is installed, that comes first in the Path.
 if (Test-Path -LiteralPath "$program/kvctl.exe") { Copy-Item -LiteralPath "$program/kvctl.exe" -Destination "$program/etcdctl.exe" -Force }
 Update-Path
-if ($Config) {
-    Copy-Item -LiteralPath $Config -Destination $settings -Force
+if ($ClusterKeyFile) {
+    foreach ($file in $keyFiles.Keys) { [System.IO.File]::WriteAllBytes("$data/$file", $keyFiles[$file]) }
 }
-elseif ($Join -and -not (Test-Path -LiteralPath $settings)) {
-    [System.IO.File]::WriteAllText($settings, '# Every flag in kvnode --help is a valid key here.')
+if ($isEdited) {
+    [System.IO.File]::WriteAllBytes($settings, $edited)
+}
+elseif ($Config) {
+    Copy-Item -LiteralPath $Config -Destination $settings -Force
 }
 elseif (-not (Test-Path -LiteralPath $settings)) {
     $port = Find-Port
@@ -240,14 +257,6 @@ auto-compaction-retention: auto
 quota-auto-clear: true
 '@)
     }
-}
-if ($HostName) { Set-Setting host $HostName }
-if ($Join) { Set-Setting join ($Join -join ',') }
-if ($ClusterKeyFile) {
-    foreach ($file in $keyFiles.Keys) { [System.IO.File]::WriteAllBytes("$data/$file", $keyFiles[$file]) }
-    Set-Setting cluster-key-file kv.key
-    # An existing member may have its data in the default folder. With data in System32, kvnode refuses to start.
-    if (-not (Get-DataDirectory) -and -not (Test-Path "$data/*.kv", "$env:SystemRoot/System32/*.kv" | Where-Object { $_ })) { Set-Setting data-dir data }
 }
 $launcher = Get-Launcher $program
 $binary = if ($launcher -like '*kvnode.exe') { '"{0}" --config-file "{1}"' -f $launcher, $settings }

@@ -72,19 +72,26 @@ fi
 case $join$host in
   *[!][A-Za-z0-9._:,-]*) fail "--join and --host take host names or addresses, separated by commas" ;;
 esac
-base=${config:-$root$settings}
+run_kvnode() { ${dotnet:+"$dotnet"} "$from/kvnode${dotnet:+.dll}" "$@"; }
+scratch=$(mktemp -d)
+trap 'rm -rf "$scratch"' EXIT
+# The settings are edited first, so that an invalid file stops the script before it has changed anything.
 if [ -n "$key$join$host" ]; then
+  base=${config:-$root$settings} config=$scratch/kvnode.yaml
   if [ -e "$base" ]; then
-    grep -q '^[a-z-]*:' "$base" || fail "cannot add settings to $base: save it as YAML in UTF-8, with one key per line"
-  elif [ -z "$key" ] || [ -z "$join" ]; then
+    cat "$base" >"$config"
+  elif [ -n "$key" ] && [ -n "$join" ]; then
+    echo '# Every flag in kvnode --help is a valid key here.' >"$config"
+  else
     fail "a new installation needs both --cluster-key-file and --join, or --config"
   fi
+  run_kvnode edit-config "$config" ${host:+"--set=host=$host"} ${join:+"--set=join=$join"} ${key:+--set=cluster-key-file=$installed_key} ||
+    fail "cannot add settings to $base"
+  [ -z "$key" ] || grep -Eqi "^[^#]*data-dir[\"' ]*:" "$config" || run_kvnode edit-config "$config" --set=data-dir=$state/data
 fi
 if [ -n "$key" ]; then
   # This also rejects an invalid key before it replaces the installed one.
-  ca=$(mktemp)
-  trap 'rm -f "$ca"' EXIT
-  ${dotnet:+"$dotnet"} "$from/kvnode${dotnet:+.dll}" cluster-key ca "$key" --ca-file "$ca" >/dev/null
+  run_kvnode cluster-key ca "$key" --ca-file "$scratch/ca.crt" >/dev/null
 fi
 # Packages have the unit next to this script.
 template=$here/kvnode.service
@@ -118,14 +125,19 @@ ln -sfn kvnode.d/kvctl "$root$client"
 # Runbooks for etcd work unchanged, unless its own client is installed.
 [ -e "$root$etcdctl" ] || { live && command -v etcdctl >/dev/null; } || ln -sfn kvctl "$root$etcdctl"
 
+if [ -n "$key" ]; then
+  # A running node reads the key at any time.
+  install -m 0600 "$key" "$root$installed_key.new"
+  if live; then chown kvnode:kvnode "$root$installed_key.new"; fi
+  replace "$root$installed_key"
+  install -m 0644 "$scratch/ca.crt" "$root$installed_ca"
+fi
+
 if [ -n "$config" ]; then
   if [ ! "$config" -ef "$root$settings" ]; then
     install -m 0640 "$config" "$root$settings.new"
     replace "$root$settings"
   fi
-elif [ ! -e "$root$settings" ] && [ -n "$join" ]; then
-  echo '# Every flag in kvnode --help is a valid key here.' >"$root$settings"
-  chmod 0640 "$root$settings"
 elif [ ! -e "$root$settings" ]; then
   cat >"$root$settings" <<'YAML'
 # A single node that accepts only connections from this machine. Every flag in kvnode --help is a valid key here.
@@ -144,27 +156,6 @@ auto-compaction-retention: auto
 quota-auto-clear: true
 YAML
   chmod 0640 "$root$settings"
-fi
-
-# Replaces a top-level key, including the lines of its list, or appends it.
-set_setting() { # key, value
-  install -m 0640 /dev/null "$root$settings.new"
-  awk -v key="$1:" -v value="$2" '
-    /^[^ \t\r#-]/ { inside = index($0, key) == 1; if (inside && !found++) print key, value }
-    !inside || /^(#|\r?$)/
-    END { if (!found) print key, value }' "$root$settings" >"$root$settings.new"
-  replace "$root$settings"
-}
-[ -z "$host" ] || set_setting host "\"$host\""
-[ -z "$join" ] || set_setting join "\"$join\""
-if [ -n "$key" ]; then
-  # A running node reads the key at any time.
-  install -m 0600 "$key" "$root$installed_key.new"
-  if live; then chown kvnode:kvnode "$root$installed_key.new"; fi
-  replace "$root$installed_key"
-  install -m 0644 "$ca" "$root$installed_ca"
-  set_setting cluster-key-file $installed_key
-  grep -Eqi "^[^#]*data-dir[\"' ]*:" "$root$settings" || set_setting data-dir $state/data
 fi
 
 install -m 0644 "$template" "$root$unit"

@@ -16,6 +16,8 @@ internal static class HelpText
         text.Append("Usage: kvnode [flags]\n");
         text.Append("       kvnode init HOST,... [flags]                          create a cluster of nodes with --join\n");
         text.Append("       kvnode check [flags]                                  check whether a node would start\n");
+        text.Append(
+            "       kvnode edit-config FILE --set NAME=VALUE              change a configuration file\n");
         text.Append("       kvnode snapshot save|status|restore FILE [flags]\n");
         text.Append("       kvnode replay DIR [flags]                             explain what happened on a node\n");
         text.Append("       kvnode backup COMMAND URL [flags]                     list, verify, read or begin a backup\n");

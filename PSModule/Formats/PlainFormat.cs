@@ -7,6 +7,7 @@ using System.IO;
 using System.Linq;
 using System.Text;
 using Kv.PowerShell.Local;
+using Kv.Yaml;
 
 namespace Kv.Formats;
 
@@ -69,6 +70,20 @@ public static class PlainFormat
     /// <param name="map">The names and their values.</param>
     public static void WriteYaml(TextWriter text, List<(string Name, object Value)> map) =>
         YamlSink.Write(text, map);
+
+    /// <inheritdoc cref="YamlEdit.Set"/>
+    /// <exception cref="InvalidDataException">The message begins with the invalid line.</exception>
+    public static string SetYaml(string text, string key, string? value)
+    {
+        try
+        {
+            return YamlEdit.Set(text, key, value);
+        }
+        catch (InvalidYamlException problem)
+        {
+            throw Damaged(problem.Line, problem.Message);
+        }
+    }
 
     internal static byte[] Bytes(string text) => Strict.GetBytes(text);
 

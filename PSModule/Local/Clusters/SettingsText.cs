@@ -5,7 +5,6 @@ using System.Collections.Generic;
 using System.Linq;
 using System.Text;
 using System.Text.RegularExpressions;
-using Newtonsoft.Json;
 
 namespace Kv.PowerShell.Local;
 
@@ -16,8 +15,6 @@ internal sealed class SettingsText(string text, string fileName = "kvnode.yaml")
     private const string ReplacedComment = "# Clusters that this one replaces: ";
     private const string RecoveryComment = "# A restore or repair is in progress.\n";
     private const RegexOptions Options = RegexOptions.Multiline | RegexOptions.CultureInvariant;
-
-    private static readonly Regex Plain = new(@"^(?!(?i:null)\z)[A-Za-z0-9/]([A-Za-z0-9_./,=:-]*[A-Za-z0-9/])?\z", Options);
 
     private readonly Lazy<List<SettingsEntry>> _entries = new(() => SettingsEntry.Parse(text, fileName));
 
@@ -76,9 +73,14 @@ internal sealed class SettingsText(string text, string fileName = "kvnode.yaml")
             return this;
         }
 
-        var rest = SettingsEntry.Remove(text, fileName, _entries.Value, key);
-        var quoted = value is null || Plain.IsMatch(value) ? value : JsonConvert.ToString(value);
-        return new(value is null ? rest : $"{rest}{key}: {quoted}\n");
+        try
+        {
+            return new(FormatLibrary.SetYaml(text, key, value));
+        }
+        catch (InvalidDataException problem)
+        {
+            throw SettingsEntry.Invalid($"{fileName}, {problem.Message}.");
+        }
     }
 
     public SettingsText With(IEnumerable<KeyValuePair<string, string?>> changes) =>

@@ -36,7 +36,9 @@ Describe 'The installer on Windows' -Tag Extended, Unix {
         $plan = New-KvCluster windows -HostName a -Tls -Path "$TestDrive/plan"
         { & $install -From $from -Join a } | Should -Throw '*needs both*'
         & $install -From $from -Config $plan.ConfigurationPath -Join a, b -NoStart
-        Get-Content "$env:ProgramData/kvnode/kvnode.yaml" | Should -Be '# Cluster: windows', 'host: a', 'join: "a,b"', 'cluster-key-file: "kv.key"', 'data-dir: "data"'
+        Get-Content "$env:ProgramData/kvnode/kvnode.yaml" | Should -Be @(
+            '# Cluster: windows', 'host: a', 'audit-log: auto', 'audit-log-max-size: 32', 'audit-log-max-backups: 7'
+            'join: a,b', 'cluster-key-file: kv.key', 'data-dir: data')
         'kv.key', 'ca.crt' | ForEach-Object { Get-Content "$env:ProgramData/kvnode/$_" | Should -Be (Get-Content "$TestDrive/plan/$_") }
         & $install -Uninstall
         Remove-Item "$env:ProgramData/kvnode" -Recurse

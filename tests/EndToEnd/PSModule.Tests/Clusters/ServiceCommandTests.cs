@@ -44,8 +44,9 @@ public sealed class ServiceCommandTests : IDisposable
             Install-KvService -Join b, a -HostName a -ClusterKeyFile $a/plan/kv.key -Root $a -NodePath $b -PassThru
             """,
             _root, link).WithoutErrors().Single<KvService>();
-        Assert.Contains("host: \"a\"\njoin: \"a,b\"\ncluster-key-file: ", File.ReadAllText(service.ConfigurationPath));
-        Assert.Contains("audit-log: \"auto\"\n", File.ReadAllText($"{_root}/plan/a/kvnode.yaml"));
+        Assert.Contains(
+            "host: a\njoin: a,b\ncluster-key-file: ", File.ReadAllText(service.ConfigurationPath));
+        Assert.Contains("audit-log: auto\n", File.ReadAllText($"{_root}/plan/a/kvnode.yaml"));
         Assert.Equal(File.ReadAllText($"{_root}/plan/a/kv.key"), File.ReadAllText($"{_root}/etc/kvnode/kv.key"));
     }
 
