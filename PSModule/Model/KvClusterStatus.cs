@@ -18,15 +18,17 @@ public sealed class KvClusterStatus : KvClusterItem
         Source = connection;
         Member = members;
         Alarm = alarms;
-        var voters = members.Where(static m => !m.IsLearner).ToArray();
+        var voters = Voters.Of(members.Where(static m => !m.IsLearner).Select(static m => m.IsHealthy));
         Online = members.Count(static m => m.Status == KvMemberStatus.Online);
         Leader = members.FirstOrDefault(static m => m.IsLeader)?.ToString();
-        var spare = voters.Count(static m => m.IsHealthy) - ((voters.Length / 2) + 1);
         var hasLeader = members.Any(static m => m.IsNamedAsLeader);
-        Health = spare < 0 || !hasLeader || alarms.Length > 0 ? KvHealth.Unhealthy
-            : members.All(static m => m.IsHealthy) ? KvHealth.Healthy
-            : KvHealth.Degraded;
-        FailuresTolerated = Math.Max(0, spare);
+        Health = voters.Judge(hasLeader, alarms.Length > 0, members.All(static m => m.IsHealthy)) switch
+        {
+            ClusterHealth.Healthy => KvHealth.Healthy,
+            ClusterHealth.Degraded => KvHealth.Degraded,
+            _ => KvHealth.Unhealthy,
+        };
+        FailuresTolerated = Math.Max(0, voters.Spare);
         Problem =
         [
             .. members

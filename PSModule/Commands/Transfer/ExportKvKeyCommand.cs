@@ -172,14 +172,15 @@ public sealed class ExportKvKeyCommand : KvConnectedCommandBase
         using var file = new StreamWriter(part);
         using var rows = Rows(range, path, pager).GetEnumerator();
         var hasRow = rows.MoveNext();
-        file.WriteLine(ExportFile.Header(RevisionOf(pager)));
+        var export = new ExportFile(path);
+        file.WriteLine(export.Header(RevisionOf(pager)));
         for (; hasRow; hasRow = rows.MoveNext())
         {
-            file.WriteLine(ExportFile.Row(rows.Current));
+            file.WriteLine(export.Line(new(rows.Current.Key, rows.Current.Value, rows.Current.SecretType)));
             count++;
         }
 
-        file.WriteLine(ExportFile.Footer(count));
+        file.WriteLine(ExportFormat.Footer(count));
         return new KvExport(path, count, RevisionOf(pager));
     }
 

@@ -53,12 +53,13 @@ internal sealed class KeyFile(string path, KvFileFormat format, string separator
     {
         var lines = BoundedInput.PerLine(File.OpenRead(path), $"A line of {path}", FileLimits.FileBytesMax);
         using var text = new StreamReader(lines);
-        Revision = ExportFile.ReadHeader(text, path);
+        var file = new ExportFile(path);
+        Revision = file.ReadHeader(text).Revision;
         var hasWarned = false;
-        foreach (var row in ExportFile.ReadRows(text, path))
+        foreach (var row in file.ReadRows(text))
         {
             hasWarned = hasWarned || WarnsOfLock(new() { Key = row.Key, Value = row.Value }, warn);
-            yield return row;
+            yield return new(row.Key, row.Value, row.SecretType);
         }
     }
 
