@@ -34,7 +34,7 @@ internal sealed class ConsoleHttp(
         "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data: blob:; connect-src 'self'; "
         + "base-uri 'none'; form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'; trusted-types 'none'";
 
-    private readonly ChangeEndpoint _changes = new(store, rpcs, gate);
+    private readonly ChangeEndpoint _changes = new(store, rpcs, gate, questions);
 
     /// <summary>Serves requests for the console, and redirects browsers from <c>/</c> to it.</summary>
     /// <returns>Null for all other requests.</returns>
@@ -91,6 +91,12 @@ internal sealed class ConsoleHttp(
             return;
         }
 
+        if (path is "api/keyfile" && HttpMethods.IsPost(context.Request.Method))
+        {
+            await ServeAllowedAsync(context, AccessRule.User, () => _changes.ReadFileAsync(context));
+            return;
+        }
+
         if (path is "api/signout" && HttpMethods.IsPost(context.Request.Method))
         {
             await ServeSignOutAsync(context);
@@ -140,7 +146,8 @@ internal sealed class ConsoleHttp(
     private Task ServeClusterAsync(HttpContext context) => ServeAllowedAsync(context, AccessRule.User, () =>
     {
         _ = long.TryParse(context.Request.Query["since"], NumberStyles.None, CultureInfo.InvariantCulture, out var since);
-        var view = cluster.Read(since) with { HasUsers = store.State.Auth.IsEnabled };
+        var auth = store.State.Auth;
+        var view = cluster.Read(since) with { HasUsers = auth.IsEnabled, AuthRevision = $"{auth.Revision}" };
         return AnswerAsync(context, view, ConsoleJson.Default.ClusterView);
     });
 

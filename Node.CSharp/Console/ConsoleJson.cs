@@ -1,4 +1,6 @@
 using System.Text.Json.Serialization;
+using Kv.Client.Core;
+using Kv.Node.Engine.Integrity;
 using Kv.Node.Peers;
 
 namespace Kv.Node.Console;
@@ -42,6 +44,28 @@ internal sealed record ClusterView(
 {
     /// <summary>True if users must log in.</summary>
     public bool HasUsers { get; init; }
+
+    /// <summary>Changes with the users and roles, so that pages can follow their permissions.</summary>
+    public string AuthRevision { get; init; } = "";
+
+    /// <summary>Counts the healthy voters, like Get-KvClusterStatus.</summary>
+    public Voters Voters => Voters.Of(Members.Where(IsVoter).Select(member => member.IsHealthy));
+
+    [JsonConverter(typeof(JsonStringEnumConverter<ClusterHealth>))]
+    public ClusterHealth Health =>
+        Voters.Judge(Leader is not null, Alarms.Count > 0, Members.All(member => member.IsHealthy));
+
+    /// <summary>Counts the responsive voters after adding one, which has not started yet.</summary>
+    public Voters VotersAfterAdding =>
+        Voters.Of(Members.Where(IsVoter).Select(member => member.IsResponsive).Append(false));
+
+    /// <summary>Counts the responsive voters after removing a member, by its ID.</summary>
+    public Dictionary<string, Voters> VotersAfterRemoving => Members.ToDictionary(
+        removed => removed.Id,
+        removed => Voters.Of(Members.Where(member => IsVoter(member) && member.Id != removed.Id)
+            .Select(member => member.IsResponsive)));
+
+    private static bool IsVoter(MemberView member) => !member.IsLearner;
 }
 
 /// <param name="Age">Seconds since the latest restorable point; null if none is known.</param>
@@ -60,7 +84,16 @@ internal sealed record AlarmView(string Member, string Kind);
 /// <param name="Figures">The member's last statistics; null if its release has no console or the console is disabled.</param>
 internal sealed record MemberView(
     string Id, string Name, IReadOnlyList<string> PeerUrls, IReadOnlyList<string> ClientUrls, bool IsLearner, bool IsConnected,
-    bool IsJoining, bool IsReporting, string? EtcdRelease, MemberFigures? Figures);
+    bool IsJoining, bool IsReporting, string? EtcdRelease, MemberFigures? Figures)
+{
+    /// <summary>Whether the member can help to form a quorum.</summary>
+    public bool IsResponsive => IsConnected && Problems.All(problem => problem.Kind != HealthProblem.Stall);
+
+    /// <summary>A connected member that reports nothing, such as etcd, counts as healthy.</summary>
+    internal bool IsHealthy => IsConnected && Problems.Count == 0;
+
+    private IReadOnlyList<HealthProblem> Problems => IsReporting ? Figures?.Problems ?? [] : [];
+}
 
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase)]
 [JsonSerializable(typeof(ConsoleSettings))]

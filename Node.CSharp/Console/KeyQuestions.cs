@@ -10,6 +10,7 @@ using Kv.Node.Api.Grpc;
 using Kv.Node.Api.Http;
 using Kv.Node.Api.Json;
 using Kv.Node.Api.Responses;
+using Kv.Node.Console.Changes;
 using Kv.Node.Engine.Clocks;
 using Kv.Node.Engine.Replication;
 using Kv.Node.Platform;
@@ -49,12 +50,22 @@ internal sealed class KeyQuestions(
     /// <summary>Maximum number of revisions in a request for their times.</summary>
     private const int TimesMax = 1_000;
 
+    /// <summary>For a caller whose permission to read the selected keys is already checked.</summary>
+    public FolderHistory HistoryOf(Func<ReadOnlyMemory<byte>, bool> isSelected) =>
+        new(store, revisions, isSelected);
+
     /// <returns>Null if the path is unknown.</returns>
     public Task? TryServe(HttpContext context, string path) => path switch
     {
         "api/folder" => ServeAsync(context, KeyQuestionsJson.Default.FolderQuestion, Folder, KeyQuestionsJson.Default.FolderAnswer),
         "api/search" => ServeAsync(context, KeyQuestionsJson.Default.SearchQuestion, SearchAsync, KeyQuestionsJson.Default.FolderAnswer),
         "api/changes" => ServeAsync(context, KeyQuestionsJson.Default.ChangesQuestion, Changes, KeyQuestionsJson.Default.ChangesAnswer),
+        "api/history" => ServeAsync(
+            context, KeyQuestionsJson.Default.HistoryQuestion, HistoryAsync,
+            KeyQuestionsJson.Default.HistoryAnswer),
+        "api/change" => ServeAsync(
+            context, KeyQuestionsJson.Default.ChangeKeysQuestion, ChangeKeysAsync,
+            KeyQuestionsJson.Default.ChangeKeysAnswer),
         "api/queues" => ServeAsync(context, KeyQuestionsJson.Default.QueuesQuestion, QueuesAsync, KeyQuestionsJson.Default.QueuesAnswer),
         "api/tasks" => ServeAsync(
             context, KeyQuestionsJson.Default.TasksQuestion, TasksAsync,
@@ -71,6 +82,27 @@ internal sealed class KeyQuestions(
         var overview = new TaskOverview(store, caller, clock.GetUtcNow().UtcDateTime);
         // Parsing many records takes too long for a thread that serves connections.
         return await Task.Run(() => overview.FindAsync(question, token).AsTask(), token);
+    }
+
+    private ValueTask<HistoryAnswer> HistoryAsync(HistoryQuestion question, Caller caller, CallToken token)
+    {
+        var limited = question with { Limit = Math.Clamp(question.Limit, 1, ChangesMax) };
+        return ReadHistoryAsync(question, caller, history => history.ListAsync(limited, token), token);
+    }
+
+    private ValueTask<ChangeKeysAnswer> ChangeKeysAsync(
+        ChangeKeysQuestion question, Caller caller, CallToken token) =>
+        ReadHistoryAsync(question, caller, history => history.ReadKeysAsync(question, token), token);
+
+    private async ValueTask<T> ReadHistoryAsync<T>(
+        KeyQuestion question, Caller caller, Func<FolderHistory, Task<T>> read, CallToken token)
+    {
+        var readable = Readable(store.State, caller, question);
+        using var memory = await loader.BeginStreamAsync(ResponseLoader.ScanBytes, recipient: null, token);
+        var history = HistoryOf(key =>
+            Array.Exists(readable, part => IsWithin(key.Span, part.Key.Span, part.RangeEnd.Span)));
+        // Counting a large change takes too long for a thread that serves connections.
+        return await Task.Run(() => read(history), token);
     }
 
     private FolderAnswer Folder(FolderQuestion question, Caller caller)

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text.Json.Serialization;
 using Kv.Core.Mvcc;
 using Kv.Core.Secrets;
+using Kv.Node.Console.Changes;
 
 namespace Kv.Node.Console;
 
@@ -161,6 +162,10 @@ internal sealed record LeasesAnswer(IReadOnlyList<string> Leases, bool IsWhole);
 [JsonSerializable(typeof(SearchQuestion))]
 [JsonSerializable(typeof(ChangesQuestion))]
 [JsonSerializable(typeof(ChangesAnswer))]
+[JsonSerializable(typeof(HistoryQuestion))]
+[JsonSerializable(typeof(HistoryAnswer))]
+[JsonSerializable(typeof(ChangeKeysQuestion))]
+[JsonSerializable(typeof(ChangeKeysAnswer))]
 [JsonSerializable(typeof(QueuesQuestion))]
 [JsonSerializable(typeof(QueuesAnswer))]
 [JsonSerializable(typeof(TasksQuestion))]

@@ -13,7 +13,7 @@ internal sealed partial class ChangePlanner
         var read = restore.Rows ?? await new RangePager(client, range with { Revision = restore.Revision })
             .ReadAllAsync(call).ConfigureAwait(false);
         List<KeyValue> earlier = [.. read.Where(IsSelected)];
-        if (earlier.Count == 0)
+        if (earlier.Count == 0 && !restore.MayBeEmpty)
         {
             var subject = KeyBytes.Describe(range.Key, range.RangeEnd);
             var message = $"The earlier state has no keys to restore ({subject}), so nothing was changed.";

@@ -46,6 +46,9 @@ internal sealed record RestoreIntent(RangeRequest Range, long Revision) : Intent
 
     /// <summary>Whether keys that are secrets, now or in the earlier state, stay as they are.</summary>
     public bool ExcludesSecrets { get; init; }
+
+    /// <summary>Whether the user has confirmed that an earlier state without keys removes all keys.</summary>
+    public bool MayBeEmpty { get; init; }
 }
 
 /// <summary>Copies or moves keys, with their values and leases.</summary>

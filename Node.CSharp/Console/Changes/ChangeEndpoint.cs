@@ -12,9 +12,10 @@ using Kv.Node.Protocol;
 
 namespace Kv.Node.Console.Changes;
 
-/// <summary>Serves the console's requests to preview and to apply a change of keys, and to export
-/// keys.</summary>
-internal sealed class ChangeEndpoint(ReplicatedStore store, RpcCatalog rpcs, RpcGate gate)
+/// <summary>Serves the console's requests to preview and to apply a change of keys, to export keys, and
+/// to read an exported file.</summary>
+internal sealed class ChangeEndpoint(
+    ReplicatedStore store, RpcCatalog rpcs, RpcGate gate, KeyQuestions questions)
 {
     /// <summary>The largest change in Base64, with the names of its fields.</summary>
     private const int BodyBytesMax = 96 << 20;
@@ -30,7 +31,29 @@ internal sealed class ChangeEndpoint(ReplicatedStore store, RpcCatalog rpcs, Rpc
     /// <exception cref="EtcdException">The member is not ready.</exception>
     /// <exception cref="JsonException">The body is malformed.</exception>
     public Task ServeAsync(HttpContext context, bool writes) =>
-        RespondAsync(context, BodyBytesMax, stop => AnswerAsync(context, writes, stop));
+        RespondAsync(context, BodyBytesMax, async stop =>
+            await TextResponses.JsonAsync(context.Response, await AnswerAsync(context, writes, stop)));
+
+    /// <summary>Returns the keys of the file in the request's body.</summary>
+    public Task ReadFileAsync(HttpContext context) => RespondAsync(context, BodyBytesMax, async stop =>
+    {
+        await _turn.TakeAsync(stop);
+        try
+        {
+            using var content = new MemoryStream();
+            await using var upload = new UploadStream(context.Request);
+            await upload.CopyToAsync(content, stop);
+            content.Position = 0;
+            var file = await Task.Run(() => new ConsoleExportFile().Read(content), stop);
+            context.Response.ContentType = JsonErrors.ContentType;
+            var type = ChangeJson.Default.ImportedFile;
+            await JsonSerializer.SerializeAsync(context.Response.Body, file, type, stop);
+        }
+        finally
+        {
+            _turn.Release();
+        }
+    });
 
     /// <inheritdoc cref="ServeAsync"/>
     public Task ExportAsync(HttpContext context) => RespondAsync(context, SmallBodyBytesMax, async stop =>
@@ -41,11 +64,12 @@ internal sealed class ChangeEndpoint(ReplicatedStore store, RpcCatalog rpcs, Rpc
         using var link = new LocalLink(rpcs, gate, context);
         using var client = link.NewClient();
         var page = await Task.Run(() => ExportPage.ReadAsync(client, store, order, stop), stop);
-        return JsonSerializer.Serialize(page, ChangeJson.Default.ExportPage);
+        var json = JsonSerializer.Serialize(page, ChangeJson.Default.ExportPage);
+        await TextResponses.JsonAsync(context.Response, json);
     });
 
     private static async Task RespondAsync(
-        HttpContext context, int bodyBytesMax, Func<CancellationToken, Task<string>> answer)
+        HttpContext context, int bodyBytesMax, Func<CancellationToken, Task> respond)
     {
         context.Response.Headers.CacheControl = "no-store";
         BodyLimit.Set(context, bodyBytesMax);
@@ -53,7 +77,7 @@ internal sealed class ChangeEndpoint(ReplicatedStore store, RpcCatalog rpcs, Rpc
         limit.CancelAfter(TimeLimit);
         try
         {
-            await TextResponses.JsonAsync(context.Response, await answer(limit.Token));
+            await respond(limit.Token);
         }
         catch (ChangeException problem)
         {
@@ -120,7 +144,7 @@ internal sealed class ChangeEndpoint(ReplicatedStore store, RpcCatalog rpcs, Rpc
         }
 
         await store.ReadAsync(await gate.HearCallerAsync(stop));
-        var preview = await run.PreviewAsync(store.State.Revision);
+        var preview = await run.PreviewAsync(store.State.Revision, questions);
         return JsonSerializer.Serialize(preview, ChangeJson.Default.ChangePreview);
     }
 }

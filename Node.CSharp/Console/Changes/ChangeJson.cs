@@ -14,6 +14,9 @@ internal enum ChangeAction
 
     /// <summary>Deletes a folder.</summary>
     Delete,
+
+    /// <summary>Reverts one change from the list of a folder.</summary>
+    Undo,
 }
 
 /// <summary>A change that a user wants to preview or apply.</summary>
@@ -22,7 +25,8 @@ internal sealed class ChangeOrder
     [JsonRequired]
     public ChangeAction Action { get; set; }
 
-    /// <summary>The key, or the prefix of the folder.</summary>
+    /// <summary>The key, or the prefix of the folder. For a restore or an undo, empty means all
+    /// keys.</summary>
     public byte[]? Key { get; set; }
 
     public bool IsFolder { get; set; }
@@ -30,7 +34,7 @@ internal sealed class ChangeOrder
     /// <summary>The new name of a copy or a rename.</summary>
     public byte[]? Target { get; set; }
 
-    /// <summary>The past revision to copy or restore; 0 for the present.</summary>
+    /// <summary>The past revision to copy, restore or undo; 0 for the present.</summary>
     public long Revision { get; set; }
 
     /// <summary>The new value of a single key; null to delete the key.</summary>
@@ -62,7 +66,9 @@ internal sealed record ImportedKey(byte[]? Key, byte[]? Value, string? SecretTyp
 /// <param name="Revision">The revision of the preview.</param>
 /// <param name="Count">The number of keys that the preview would write or delete.</param>
 /// <param name="AllowLarge">Whether the user has confirmed <see cref="ChangePreview.IsLarge"/>.</param>
-internal sealed record Approval(byte[]? Id, long Revision, long Count, bool AllowLarge = false);
+/// <param name="IsForced">Whether the user has confirmed <see cref="ChangePreview.Surprise"/>.</param>
+internal sealed record Approval(
+    byte[]? Id, long Revision, long Count, bool AllowLarge = false, bool IsForced = false);
 
 /// <summary>What a change would do at a revision.</summary>
 internal sealed record ChangePreview(long Revision, IReadOnlyList<PlannedKey> Keys)
@@ -84,11 +90,28 @@ internal sealed record ChangePreview(long Revision, IReadOnlyList<PlannedKey> Ke
 
     /// <summary>The first keys that exist and get another value.</summary>
     public IReadOnlyList<byte[]> Overwritten { get; init; } = [];
+
+    /// <summary>Why the change needs a confirmation, as with -Force; null if it needs none.</summary>
+    public string? Surprise { get; init; }
+
+    /// <summary>Null unless the change is a restore.</summary>
+    public RevertedChanges? Reverted { get; init; }
 }
+
+/// <summary>The later changes of the keys that a restore writes.</summary>
+/// <param name="Newest">Some of these changes, newest first.</param>
+/// <param name="Authors">One change of each author.</param>
+/// <param name="IsWhole">False if there were too many changes to count.</param>
+internal sealed record RevertedChanges(
+    IReadOnlyList<ListedChange> Newest, IReadOnlyList<ListedChange> Authors, int Count, bool IsWhole);
 
 /// <param name="ModRevision">0 if the key does not exist yet.</param>
 /// <param name="Value">Only a small change has its values, for the equivalent command.</param>
-internal sealed record PlannedKey(byte[] Key, long ModRevision, bool IsDeleted, string Lease, byte[]? Value);
+internal sealed record PlannedKey(byte[] Key, long ModRevision, bool IsDeleted, string Lease, byte[]? Value)
+{
+    /// <summary>For a restore or an undo, the revision that wrote the value which returns.</summary>
+    public long SourceRevision { get; init; }
+}
 
 /// <param name="Conflict">Says which keys have changed; null if the change was applied.</param>
 /// <param name="IsCertain">Whether a conflict proves that no earlier request has applied the change.</param>
@@ -100,6 +123,7 @@ internal sealed record ChangeOutcome(string? Conflict, bool IsCertain);
 [JsonSerializable(typeof(ChangeOrder))]
 [JsonSerializable(typeof(ExportOrder))]
 [JsonSerializable(typeof(ExportPage))]
+[JsonSerializable(typeof(ImportedFile))]
 [JsonSerializable(typeof(ChangePreview))]
 [JsonSerializable(typeof(ChangeOutcome))]
 internal sealed partial class ChangeJson : JsonSerializerContext;

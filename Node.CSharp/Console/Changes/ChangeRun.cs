@@ -11,12 +11,15 @@ internal sealed class ChangeRun : IDisposable
     private const int ListedMax = 500;
     private const int OverwrittenMax = 3;
     private const int IdBytes = 16;
+    private const int RevertedListedMax = 20;
+    private const int RevertedCountedMax = 10_000;
 
     /// <summary>A larger change does not fit into a command line.</summary>
     private const int ShownBytesMax = 4_000;
 
     private readonly LocalLink _link;
     private readonly ChangeOrder _order;
+    private readonly CancellationToken _stop;
     private readonly Call _call;
     private readonly ClusterClient _client;
     private readonly ChangeWriter _writer;
@@ -24,13 +27,13 @@ internal sealed class ChangeRun : IDisposable
 
     public ChangeRun(LocalLink link, ChangeOrder order, CancellationToken stop)
     {
-        (_link, _order, _call) = (link, order, new Call(stop) { Comment = link.Comment });
+        (_link, _order, _stop, _call) = (link, order, stop, new Call(stop) { Comment = link.Comment });
         _client = link.NewClient();
         _writer = new(_client, maySplit: false);
     }
 
     /// <summary>Fails if the cluster would refuse the change.</summary>
-    public async Task<ChangePreview> PreviewAsync(long revision)
+    public async Task<ChangePreview> PreviewAsync(long revision, KeyQuestions questions)
     {
         if (_order.Action == ChangeAction.Delete)
         {
@@ -39,7 +42,7 @@ internal sealed class ChangeRun : IDisposable
             return new(revision, [.. first]) { Deleted = removal.Count, OwnKeys = removal.OwnKeysLeftOut };
         }
 
-        var change = await PlanAsync(revision);
+        var (change, surprise) = await PlanForReviewAsync(revision);
         var isLarge = await CheckAsync(_secrets.ForCheck(change));
         var all = change.Differences;
         var isSmall = all.Sum(one => (long)one.Key.Length + (one.After?.Value.Length ?? 0)) <= ShownBytesMax;
@@ -54,6 +57,10 @@ internal sealed class ChangeRun : IDisposable
             Skipped = change.ExpiringLeftOut,
             OwnKeys = change.OwnKeysLeftOut,
             Overwritten = [.. changed.Take(OverwrittenMax).Select(one => one.Key)],
+            Surprise = surprise,
+            Reverted = _order.Action == ChangeAction.Restore
+                ? await FindRevertedAsync(change, revision, questions)
+                : null,
         };
     }
 
@@ -97,7 +104,53 @@ internal sealed class ChangeRun : IDisposable
         one.Before?.ModRevision ?? 0,
         IsDeleted: one.After is null,
         (one.After?.Lease ?? 0).ToString(CultureInfo.InvariantCulture),
-        hasValue ? one.After?.Value : null);
+        hasValue ? one.After?.Value : null)
+    {
+        SourceRevision = one.After?.ModRevision ?? 0,
+    };
+
+    /// <summary>Where the planner refuses a change that the user may not expect, this returns the forced
+    /// change with the reason, which the user then has to confirm.</summary>
+    private async Task<(KeyChange Change, string? Surprise)> PlanForReviewAsync(long revision)
+    {
+        string surprise;
+        try
+        {
+            return (await PlanAsync(revision, isForced: false), null);
+        }
+        catch (ChangeException refusal) when (refusal.Is(FailureKind.NeedsForce))
+        {
+            surprise = refusal.Message;
+        }
+        catch (ChangeException empty)
+            when (_order.Action == ChangeAction.Restore && empty.Is(FailureKind.KeyNotFound))
+        {
+            surprise = $"There were no keys here at revision {_order.Revision}, so this only deletes keys.";
+        }
+
+        _link.ForgetReads();
+        return (await PlanAsync(revision, isForced: true), surprise);
+    }
+
+    private async Task<RevertedChanges> FindRevertedAsync(
+        KeyChange change, long revision, KeyQuestions questions)
+    {
+        HashSet<string> written = [.. change.Differences.Select(one => KvText.Decode(one.Key))];
+        var history = questions.HistoryOf(key => written.Contains(KvText.Decode(key.ToArray())));
+        var range = ReadFolder();
+        var question = new HistoryQuestion
+        {
+            Key = range.Key,
+            RangeEnd = range.RangeEnd!,
+            After = _order.Revision,
+            UpTo = revision,
+            Limit = RevertedCountedMax,
+        };
+        var found = await history.ListAsync(question, _stop);
+        var authors = found.Changes.Where(one => one.User != "").DistinctBy(one => (one.User, one.Principal));
+        return new(
+            [.. found.Changes.Take(RevertedListedMax)], [.. authors], found.Changes.Count, found.Next == 0);
+    }
 
     /// <summary>Returns whether the cluster takes the change only as a large one.</summary>
     private async Task<bool> CheckAsync(KeyChange change)
@@ -116,7 +169,7 @@ internal sealed class ChangeRun : IDisposable
 
     private async Task<ChangeOutcome> WriteAsync(Approval approval)
     {
-        var change = await PlanAsync(approval.Revision);
+        var change = await PlanAsync(approval.Revision, approval.IsForced);
         // Leases have no history, so they are the only input that can differ from the preview.
         if (change.Differences.Count != approval.Count)
         {
@@ -135,11 +188,11 @@ internal sealed class ChangeRun : IDisposable
         return new ChangePlanner(_client, _call, revision).PlanRemovalAsync(intent);
     }
 
-    private async Task<KeyChange> PlanAsync(long revision)
+    private async Task<KeyChange> PlanAsync(long revision, bool isForced)
     {
         if (_order.Action != ChangeAction.Write)
         {
-            return await new ChangePlanner(_client, _call, revision).PlanAsync(ReadIntent());
+            return await new ChangePlanner(_client, _call, revision).PlanAsync(ReadIntent(isForced));
         }
 
         var key = Required(_order.Key);
@@ -150,15 +203,21 @@ internal sealed class ChangeRun : IDisposable
         return new([new(before, after)]) { AllowsLarge = true };
     }
 
-    private Intent ReadIntent() => _order.Action switch
+    private Intent ReadIntent(bool isForced) => _order.Action switch
     {
         ChangeAction.Copy => ReadTransfer(isMove: false) with { SourceRevision = _order.Revision },
         ChangeAction.Rename => ReadTransfer(isMove: true),
-        ChangeAction.Restore =>
-            new RestoreIntent(KeyBytes.PrefixRange(Required(_order.Key)), _order.Revision),
+        ChangeAction.Restore => new RestoreIntent(ReadFolder(), ReadRevision()) { MayBeEmpty = isForced },
+        ChangeAction.Undo => new UndoIntent(ReadRevision(), ReadFolder()) { IsForced = isForced },
         ChangeAction.Import => new ImportIntent(ReadRows()) { KeepsExisting = _order.KeepsExisting },
         _ => throw Invalid("unknown action"),
     };
+
+    private RangeRequest ReadFolder() =>
+        KeyBytes.PrefixRange(_order.Key ?? throw Invalid("a key is missing"));
+
+    private long ReadRevision() =>
+        _order.Revision > 0 ? _order.Revision : throw Invalid("a revision is missing");
 
     /// <summary>The user sees the overwritten keys in the preview.</summary>
     private TransferIntent ReadTransfer(bool isMove)

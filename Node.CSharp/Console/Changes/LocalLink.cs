@@ -1,3 +1,4 @@
+using System.Security.Cryptography.X509Certificates;
 using Google.Protobuf;
 using Grpc.Core;
 using Kv.Client.Core;
@@ -6,6 +7,7 @@ using Kv.Client.Transport;
 using Kv.Node.Api.Auth;
 using Kv.Node.Api.Grpc;
 using Kv.Node.Api.Json;
+using Kv.Node.Protocol;
 using Attempt = Kv.Client.Core.Attempt;
 
 namespace Kv.Node.Console.Changes;
@@ -47,6 +49,9 @@ internal sealed class LocalLink(RpcCatalog rpcs, RpcGate gate, HttpContext conte
             TxnRequest txn => await RunAsync(txn, attempt),
             ApplyRequest change => await ApplyAsync(change, attempt),
             LeaseCheckRequest lease => await CheckAsync(lease, attempt),
+            ChangeListRequest list => await ListAsync(list, attempt),
+            ReadSecretsRequest read =>
+                SecretWire.ToCore(await InvokeAsync(rpcs.ReadSecrets, read.ToWire(), attempt)),
             StoreSecretsRequest store =>
                 SecretWire.ToCore(await InvokeAsync(rpcs.StoreSecrets, store.ToWire(), attempt)),
             _ => throw new ArgumentOutOfRangeException(nameof(request)),
@@ -61,6 +66,9 @@ internal sealed class LocalLink(RpcCatalog rpcs, RpcGate gate, HttpContext conte
             [Address], _ => this, failure => new ChangeException(failure), new SystemRuntime());
         return new(options with { IsCommand = true });
     }
+
+    /// <summary>Called when the rows of an abandoned plan no longer take memory.</summary>
+    public void ForgetReads() => _readBytes = 0;
 
     public Task ProbeAsync(Attempt attempt) => Task.CompletedTask;
 
@@ -86,6 +94,14 @@ internal sealed class LocalLink(RpcCatalog rpcs, RpcGate gate, HttpContext conte
     {
         var response = (await InvokeAsync(rpcs.Range, read.ToWire(), attempt)).ToCore();
         CountBytes(response.Kvs);
+        return response;
+    }
+
+    private async Task<ChangeListResponse> ListAsync(ChangeListRequest list, Attempt attempt)
+    {
+        var response = (await InvokeAsync(rpcs.ListChanges, list.ToWire(), attempt)).ToCore();
+        var events = response.Changes.SelectMany(change => change.Events);
+        CountBytes(events.SelectMany(one => new[] { one.Kv, one.PrevKv }).OfType<KeyValue>());
         return response;
     }
 
@@ -144,7 +160,9 @@ internal sealed class LocalLink(RpcCatalog rpcs, RpcGate gate, HttpContext conte
         try
         {
             var token = await gate.HearCallerAsync(limit.Token) with { Recipient = recipient };
-            var response = await rpc.InvokeAsync(request, CallOrigin.OfGateway(context), token);
+            var origin = CallOrigin.OfGateway(context);
+            origin = origin with { Metadata = new LinkedMetadata(origin.Metadata, attempt.Link) };
+            var response = await rpc.InvokeAsync(request, origin, token);
             // The values of a response are valid only until its recipient is disposed.
             var copy = new TResponse();
             copy.MergeFrom(response.ToByteArray());
@@ -155,6 +173,18 @@ internal sealed class LocalLink(RpcCatalog rpcs, RpcGate gate, HttpContext conte
             throw new AttemptException(
                 AttemptFault.Refused, (RpcCode)refused.StatusCode, Address, refused.Status.Detail, refused);
         }
+    }
+
+    /// <summary>The headers of the console's request, with the link that marks an undo.</summary>
+    private sealed class LinkedMetadata(ICallMetadata request, string? link) : ICallMetadata
+    {
+        public X509Certificate2? ClientCertificate => request.ClientCertificate;
+
+        public string Client => request.Client;
+
+        public bool IsTls => request.IsTls;
+
+        public string? Find(string name) => name == Attempt.LinkHeader ? link : request.Find(name);
     }
 }
 

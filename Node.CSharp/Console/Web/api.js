@@ -1,6 +1,8 @@
 // Calls the node, through the same JSON API as other clients. There, 64-bit numbers are strings, and keys and values
 // are in Base64. The user's token is kept only for this browser tab.
 
+import { translate } from './refusals.js';
+
 // A proxy may serve the console under a path.
 const root = new URL('..', import.meta.url);
 
@@ -27,12 +29,11 @@ const renewalsMax = 3;
 /** { name, password, renewal }, to replace an outdated token. Never store it: it must end with the page. */
 let credentials = null;
 
-/** An error returned by the node, with its gRPC code. */
+/** An error returned by the node, with its gRPC code. The reason is the node's text, and the message is for users. */
 export class ApiError extends Error {
-  constructor(code, message) {
-    super(message);
-    this.name = 'ApiError';
-    this.code = code;
+  constructor(code, reason) {
+    super(translate(reason));
+    Object.assign(this, { name: 'ApiError', code, reason });
   }
 }
 
@@ -126,6 +127,11 @@ export function call(path, body = {}, signal = undefined, { headers, patience } 
   return send(path, { ...request, headers: { ...headers, 'Content-Type': 'application/json' } }, patience);
 }
 
+/** Sends a file, and returns the node's JSON response. */
+export function upload(path, file, patience) {
+  return send(path, { method: 'POST', body: file, headers: { 'Content-Type': 'application/json' } }, patience);
+}
+
 /** Reads a JSON document from the node, such as one below /console/api/. */
 export function get(path, signal, patience) {
   return send(path, { signal }, patience);
@@ -164,7 +170,7 @@ export function stream(path, requests, onMessage, signal) {
         socket.close();
         const refused = errorOf(message.error);
         // A live view reads again after an outage, and that request renews the token.
-        reject(credentials && refused.message === outdatedToken
+        reject(credentials && refused.reason === outdatedToken
           ? new ApiError(unavailable, 'users or roles have changed')
           : refusal(refused, token));
       } else if (!signal.aborted) {
@@ -182,7 +188,7 @@ async function send(path, request, patience) {
     try {
       return await exchange(path, request, token, patience);
     } catch (error) {
-      const mayRepeat = () => held && held === credentials && error.message === outdatedToken && renewals < renewalsMax;
+      const mayRepeat = () => held && held === credentials && error.reason === outdatedToken && renewals < renewalsMax;
       if (mayRepeat() && token === sessionStorage.getItem(tokenKey)) {
         await (held.renewal ??= renew(held));
       }
@@ -215,7 +221,7 @@ async function exchange(path, request, token, patience = patienceMs) {
   try {
     answer = JSON.parse(text);
   } catch {
-    throw new ApiError(response.ok ? 2 : unavailable, text.trim() || `HTTP ${response.status}`);
+    throw new ApiError(response.ok ? 2 : unavailable, `the node or a proxy has sent an unexpected response with the status ${response.status}`);
   }
 
   if (!response.ok) {
@@ -226,13 +232,13 @@ async function exchange(path, request, token, patience = patienceMs) {
 }
 
 function errorOf({ code, grpc_code: grpcCode, message, error }) {
-  return new ApiError(code ?? grpcCode ?? 2, message ?? error);
+  return new ApiError(code ?? grpcCode ?? 2, message ?? error ?? 'the node has refused the request');
 }
 
 function refusal(refused, token) {
   // Ignore late responses to requests from before the user signed out or signed in again.
   if (endsLogin(refused) && token === sessionStorage.getItem(tokenKey)) {
-    const detail = { name: user(), hadDomainLogin: principal() !== null, reason: refused.message };
+    const detail = { name: user(), hadDomainLogin: principal() !== null, reason: refused.reason };
     forgetLogin();
     dispatchEvent(new CustomEvent('signedout', { detail }));
   }
@@ -240,10 +246,10 @@ function refusal(refused, token) {
   return refused;
 }
 
-export function endsLogin({ code, message }) {
+export function endsLogin({ code, reason }) {
   // The node returns the first error to anonymous callers if authentication has just been enabled.
   const messages = ['etcdserver: user name is empty', outdatedToken];
-  return code === unauthenticated || messages.includes(message);
+  return code === unauthenticated || messages.includes(reason);
 }
 
 function relative(path) {

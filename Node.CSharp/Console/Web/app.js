@@ -4,8 +4,9 @@ import {
   ApiError, forgetLogin, loadSettings, mayWrite, outdatedToken, permissionDenied, principal, settings,
   signIn, signInWithDomain, signOut, unauthenticated, unavailable, user,
 } from './api.js';
+import { explain, notifyFailure } from './change.js';
 import { cluster, isSlow, otherConsoles, ownName, watchCluster } from './cluster.js';
-import { fill, hasUnsaved, make, mayDiscard, openDialog } from './dom.js';
+import { clearErrors, fill, hasUnsaved, make, mayDiscard, memberLink, openDialog, setText, update } from './dom.js';
 import { health, outage } from './health.js';
 import { addShortcuts, showShortcuts } from './shortcuts.js';
 
@@ -54,6 +55,8 @@ const endNotice = make('p', { role: 'status' });
 /** The node's refusal of a token with which the user has signed out. */
 const signedOut = 'auth: the user has signed out';
 
+const noQuorum = 'You cannot sign in until the cluster has a quorum again.';
+
 /** Parses the URL: #/keys?prefix=a → ['keys', URLSearchParams]. */
 function address() {
   const [name, query] = location.hash.replace(/^#\//, '').split('?');
@@ -94,6 +97,9 @@ async function route() {
     }
   } catch (error) {
     if (!signal.aborted) {
+      // The page's dialogs and updates end with it.
+      shown.abort();
+      shown = new AbortController();
       showError(error);
     }
   }
@@ -118,7 +124,7 @@ function showError(error) {
   fill(content, make('h1', null, pages[address()[0]]), make('div', { class: 'notice bad', role: 'alert' },
     error instanceof ApiError && error.code === permissionDenied ? `${user()} does not have permission to see this.`
       : isSilent ? `The node cannot serve this page right now (${error.message}). Retrying automatically.`
-      : `This page cannot be shown: ${error.message}.`,
+      : `This page cannot be shown. ${explain(error)}`,
     make('button', { onclick: again }, 'Try again')));
 }
 
@@ -129,11 +135,11 @@ function showFrame() {
     : !isLive || isSlow() ? { text: 'Slow to respond', grade: 'warn' }
     : settings.hasUsers && user() === null ? outage() ?? { text: 'Not signed in', grade: '' }
     : view ? health(view) : { text: 'Connecting …', grade: '' };
-  redraw(brand, [settings.name, settings.color], () => settings.name || 'Kv');
+  setText(brand, settings.name || 'Kv');
   brand.className = `cluster ${settings.color ?? ''}`;
-  redraw(state, [text, grade, view && ownName(view)], () => [
+  update(state, [
     make('b', { title: view && ownName(view) }, view ? ownName(view) : location.host), make('i', { class: `light ${grade}` }), make('span', { class: 'muted' }, text)]);
-  redraw(account, [user(), principal(), mayWrite()], () => [
+  update(account, [
     !mayWrite() && (!settings.hasUsers || user() !== null)
       && make('button', { class: 'badge', onclick: explainReadOnly }, 'Read-only'),
     user() !== null && [
@@ -168,10 +174,10 @@ function showSilence() {
   }
 
   const others = view ? otherConsoles(view) : [];
-  redraw(silence, [isLive, isDead, others, problem], () => isLive ? problem && [make('strong', null, `${problem.text}.`), ` ${problem.detail}`] : [
+  update(silence, isLive ? problem && [make('strong', null, `${problem.text}.`), ` ${problem.detail}`] : [
     make('strong', null, `${view ? ownName(view) : 'The node'} ${isDead ? 'is not responding.' : 'is slow to respond.'}`),
     ' This page is out of date until the node responds again.',
-    others.length > 0 && [' Other members: ', others.map(({ name, url }) => [make('a', { href: url }, name), ' '])],
+    others.length > 0 && [' Other members: ', others.map(({ name, url }) => [memberLink(url, name), ' '])],
   ]);
 }
 
@@ -197,13 +203,6 @@ function switchScheme() {
   const next = (localStorage.getItem(schemeKey) ?? system) === 'dark' ? 'light' : 'dark';
   next === system ? localStorage.removeItem(schemeKey) : localStorage.setItem(schemeKey, next);
   applyScheme();
-}
-
-function redraw(element, key, draw) {
-  if (element.key !== JSON.stringify(key)) {
-    element.key = JSON.stringify(key);
-    fill(element, draw());
-  }
 }
 
 async function leave() {
@@ -280,8 +279,8 @@ function signInForm(name, onend) {
       await signInWithDomain(nameField.value === name ? '' : nameField.value.trim());
       onend();
     } catch (error) {
-      const advice = error.code === unauthenticated ? '. Also check that your browser may send Kerberos tickets to this site.' : '';
-      fill(fault, error.message + advice);
+      const advice = error.code === unauthenticated ? ' Also check that your browser may send Kerberos tickets to this site.' : '';
+      fill(fault, explain(error) + advice);
       domainButton.disabled = false;
     }
   }
@@ -294,13 +293,14 @@ function signInForm(name, onend) {
       await loadSettings();
       // Without a quorum, the request could only time out.
       if (settings.outage === 'quorum') {
-        throw new Error('You cannot sign in until the cluster has a quorum again.');
+        throw new Error(noQuorum);
       }
 
       await signIn(nameField.value, password.value);
       onend();
     } catch (error) {
-      fill(fault, error.code === unavailable ? `The password could not be checked (${error.message}). Try again, or use another member.` : error.message);
+      fill(fault, error.code === unavailable ? `The password could not be checked (${error.message}). Try again, or use another member.`
+        : explain(error));
       button.disabled = false;
       password.select();
     }
@@ -313,13 +313,17 @@ function showSignIn() {
     return;
   }
 
+  clearErrors();
   content.dataset.page = '';
   document.title = `Sign in – ${settings.name || 'Kv'}`;
   fill(content, make('div', { class: 'sign-in card' },
     make('h1', null, 'Sign in'),
     make('p', { class: 'muted' }, 'Authentication is enabled on this cluster. Your permissions determine what you can see and change.'),
     endReason && endNotice,
-    signInForm(lastUser, route)));
+    signInForm(lastUser, () => {
+      clearErrors();
+      route();
+    })));
   content.querySelector(lastUser ? '#user-password' : '#user-name').focus();
 }
 
@@ -430,6 +434,11 @@ addEventListener('cluster', () => {
   }
 
   showFrame();
+  const fault = document.querySelector('.sign-in .fault');
+  if (fault?.textContent === noQuorum && settings.outage !== 'quorum') {
+    fill(fault);
+  }
+
   if (cluster.isLive && retry) {
     const again = retry;
     retry = null;
@@ -440,6 +449,13 @@ addEventListener('cluster', () => {
   // Load the other pages in advance, so that they also open while the node does not respond.
   Object.keys(pages).forEach(name => import(`./pages/${name}.js`).catch(() => {}));
 }, { once: true });
+// A button whose request fails before its dialog opens must not seem to do nothing.
+addEventListener('unhandledrejection', event => {
+  if (event.reason instanceof ApiError) {
+    event.preventDefault();
+    notifyFailure(event.reason, shown.signal);
+  }
+});
 addEventListener('pointerup', () => setTimeout(showSilence));
 document.querySelector('.scheme').addEventListener('click', switchScheme);
 document.querySelector('.help').addEventListener('click', showShortcuts);

@@ -1,7 +1,7 @@
 // Previews and applies changes of keys. The node plans them by the rules of all clients, and writes each in
 // one revision.
 
-import { call, permissionDenied, unavailable } from './api.js';
+import { call, permissionDenied, unavailable, upload } from './api.js';
 import { fromArray } from './bytes.js';
 import { ConflictError, UnknownOutcome } from './change.js';
 
@@ -18,10 +18,15 @@ const pauseMs = 1_000;
 
 /**
  * Returns what an order would do now: { revision, added, changed, deleted, skipped, ownKeys, overwritten,
- * isLarge, keys }. ChangeOrder on the node describes the fields of an order.
+ * isLarge, surprise, reverted, keys }. ChangeOrder on the node describes the fields of an order.
  */
 export function preview(order, signal) {
   return call('/console/api/preview', order, signal, { patience: patienceFor(order) });
+}
+
+/** Returns the content of an exported file: { folder, rows: [{ key, value, secretType }] }, in Base64. */
+export function readKeyFile(file) {
+  return upload('/console/api/keyfile', file, folderPatienceMs);
 }
 
 export function countOf({ added, changed, deleted }) {
@@ -31,8 +36,8 @@ export function countOf({ added, changed, deleted }) {
 /** Returns the approval of a preview. The cluster applies an approval only once, however often it is sent. */
 export function approve(previewed) {
   const id = btoa(fromArray(crypto.getRandomValues(new Uint8Array(16))));
-  const { revision, isLarge } = previewed;
-  return { id, revision, count: countOf(previewed), allowLarge: isLarge, isInDoubt: false };
+  const { revision, isLarge, surprise } = previewed;
+  return { id, revision, count: countOf(previewed), allowLarge: isLarge, isForced: surprise !== null, isInDoubt: false };
 }
 
 /**

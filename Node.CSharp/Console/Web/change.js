@@ -1,9 +1,9 @@
 // Confirms and runs changes. A dialog first describes the change, and shows the equivalent commands.
 
-import { ApiError, endsLogin, permissionDenied, unavailable, user } from './api.js';
+import { ApiError, endsLogin, permissionDenied, settings, unavailable, user } from './api.js';
 import { fromText } from './bytes.js';
 import { connected, powershellText } from './commands.js';
-import { copyButton, fill, make, notify, openDialog, setText } from './dom.js';
+import { copyButton, fill, make, notify, openDialog, setText, update } from './dom.js';
 
 /** If describing a change takes longer than this, as for large values, wait until the user stops typing. */
 const quickMs = 30;
@@ -15,11 +15,12 @@ const commentBytesMax = 1_000;
 /**
  * Asks for confirmation, and then runs a change.
  * @param title describes the change
- * @param change { fields: input elements, what(): a sentence, lines(): { kvctl, powershell }, or null if there are no such
- *   commands, act(closed, comment): runs the change,
+ * @param change { fields: input elements, what(): a sentence, lines(comment): { kvctl, powershell }, or null if there
+ *   are no such commands, act(closed, comment): runs the change,
  *   done: the message afterwards, or a function that returns it for the result of act(),
  *   warning(): a problem that the user should know before, or null, button, isDangerous, isWide,
- *   hasComment, isDownload, results: elements below the description }. what() or lines() throws
+ *   hasComment, comment: its initial text, isDownload, followsCluster: what() depends on the state of the cluster,
+ *   and explains an outage itself, results: elements below the description }. what() or lines() throws
  *   while the input is invalid, or Pending while it is incomplete. After an event "checked", they are called again.
  *   The signal "closed" fires with the end of the dialog. It must not abort a write, whose outcome would then be unknown.
  * @param signal closes the dialog
@@ -27,6 +28,7 @@ const commentBytesMax = 1_000;
 export function proposeChange(title, change, signal) {
   const { fields, results, what, lines, act, done, warning = () => null, button = title } = change;
   const { isDangerous = false, isWide = false, hasComment = false, isDownload = false } = change;
+  const { followsCluster = false } = change;
   // A button that waits for the node before it opens the dialog receives both clicks of a double click.
   if (document.querySelector(`dialog[open][aria-label="${CSS.escape(title)}"]`)) {
     return Promise.resolve(false);
@@ -41,7 +43,7 @@ export function proposeChange(title, change, signal) {
     const commands = make('details', { open: !isWide && !matchMedia('(max-width: 40rem)').matches },
       make('summary', null, 'Equivalent commands'), kvctl.element, powershell.element);
     const apply = make('button', { class: isDangerous ? 'danger' : 'primary', type: 'submit', autofocus: !fields && !isDangerous }, button);
-    const comment = make('input', { id: 'change-comment', autocomplete: 'off' });
+    const comment = make('input', { id: 'change-comment', autocomplete: 'off', value: change.comment });
     const override = make('button', { type: 'button', class: 'danger', onclick: leaveConflict });
     const choice = make('p', { hidden: true }, override);
     const form = make('form', { oninput: describeSoon, onchecked: describe, onsubmit: submit, onkeydown: press },
@@ -70,6 +72,13 @@ export function proposeChange(title, change, signal) {
       closed.abort();
       resolve(isDone);
     });
+    let { outage } = settings;
+    addEventListener('cluster', () => {
+      if (!isRunning && (followsCluster || outage !== settings.outage)) {
+        ({ outage } = settings);
+        describe();
+      }
+    }, { signal: closed.signal });
     describe();
 
     function describeSoon() {
@@ -95,33 +104,38 @@ export function proposeChange(title, change, signal) {
       const started = performance.now();
       waiting = null;
       // If what() throws, the previous sentence must not remain.
-      fill(sentence);
+      let described = null;
       try {
-        fill(sentence, what());
+        if (settings.outage === 'quorum' && !isDownload && !followsCluster) {
+          throw new Error('The cluster has no quorum, so it cannot make this change. Start the missing members first.');
+        }
+
+        described = what();
         if (fromText(comment.value).length > commentBytesMax) {
           throw new Error(`A comment can have at most ${commentBytesMax.toLocaleString('en')} bytes.`);
         }
 
         conflict = conflict?.applies() ? conflict : null;
-        const { kvctl: unix = null, powershell: windows = null } = lines() ?? {};
+        const { kvctl: unix = null, powershell: windows = null } = lines(fromText(comment.value)) ?? {};
         commands.hidden = windows === null;
         kvctl.show(unix);
         powershell.show(windows && connected(windows + commentParameter()));
         const problem = warning();
         warned.hidden = problem === null;
-        fill(warned, problem);
+        update(warned, problem);
         setText(apply, problem === null ? button : `${button} anyway`);
         apply.disabled = isRunning || conflict !== null;
         choice.hidden = !conflict?.button;
         setText(override, conflict?.button ?? '');
-        fill(fault, conflict?.message ?? failure);
+        update(fault, conflict?.message ?? failure);
       } catch (error) {
         kvctl.outdate();
         powershell.outdate();
-        fill(fault, failure && [failure, ' '], error instanceof Pending ? make('span', { class: 'muted' }, error.message) : explain(error));
-        [apply.disabled, choice.hidden] = [true, true];
+        update(fault, failure && [failure, ' '], error instanceof Pending ? make('span', { class: 'muted' }, error.message) : explain(error));
+        [apply.disabled, choice.hidden, warned.hidden] = [true, true, true];
       }
 
+      update(sentence, described);
       tookMs = performance.now() - started;
     }
 
@@ -210,7 +224,7 @@ export function proposeChange(title, change, signal) {
 
 /** A write whose response is missing or late may still have been applied. */
 function withOutcome(error) {
-  const isOpen = error.isLost || (error.code === unavailable && error.message.includes('timed out'));
+  const isOpen = error.isLost || (error.code === unavailable && error.reason.includes('timed out'));
   return isOpen ? new UnknownOutcome(error.message, 'Check the result before you repeat it.') : error;
 }
 
@@ -227,9 +241,16 @@ export function explain(error) {
     return 'Your session has ended. Sign in, and then try again.';
   }
 
-  return error instanceof ApiError && error.code === permissionDenied
-    ? `${user() ?? 'You'} does not have permission to do this.`
-    : error.message;
+  if (!(error instanceof ApiError)) {
+    return error.message;
+  }
+
+  if (error.code === permissionDenied) {
+    return `${user() ?? 'You'} does not have permission to do this.`;
+  }
+
+  const sentence = error.message.replace(/^./, first => first.toUpperCase()).replace(/\.?$/, '.');
+  return error.code === unavailable ? `${sentence} Try again, or use another member.` : sentence;
 }
 
 /** The input is not complete yet, which is not an error. */
@@ -252,12 +273,12 @@ export class UnknownOutcome extends Error {
   }
 }
 
-/** Creates a command with a button that copies it. Before that, update() brings an outdated command up to date. */
-function copyable(name, update) {
+/** Creates a command with a button that copies it. Before that, refresh() brings an outdated command up to date. */
+function copyable(name, refresh) {
   const line = make('code', { tabindex: 0, role: 'region', 'aria-label': `Command for ${name}` });
   const element = make('div', { class: 'line' },
     make('span', { class: 'muted' }, name), line, copyButton(`Copy the command for ${name}`, () => {
-      update();
+      refresh();
       return line.textContent;
     }));
   return {

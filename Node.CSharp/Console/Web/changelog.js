@@ -48,6 +48,15 @@ export function showAuthor({ user, principal, comment }) {
   ];
 }
 
+/** Creates the text that says when a change of the console's own lists was made, by whom, and why. */
+export function showRecord(change) {
+  return [make('span', { class: 'muted' }, showTime(change)), ' ', showAuthor(change)];
+}
+
+export function showTime({ time }) {
+  return time === 0 ? 'unknown time' : new Date(time).toLocaleString();
+}
+
 function changesOf({ time = '0', user, principal, comment, events = [] }) {
   return events.map(({ type, kv, prev_kv: before }) => ({
     ...rowOf(kv),

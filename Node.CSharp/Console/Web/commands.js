@@ -29,6 +29,11 @@ function authority(endpoint, flag) {
   return settings.hasAuthority && endpoint.startsWith('https:') ? `${flag}ca.crt` : '';
 }
 
+/** Returns the flag for the comment of a change; empty without one. */
+function commented(comment) {
+  return comment ? ` --comment=${shellWord(comment)}` : '';
+}
+
 /** Lease IDs in hexadecimal, as in kvctl. */
 export function hex(id) {
   return BigInt(id).toString(16);
@@ -72,24 +77,24 @@ export function powershellText(bytes) {
 }
 
 /** Writes a key only if it has not changed. */
-export function putLines(key, value, lease, modRevision) {
+export function putLines(key, value, lease, modRevision, comment) {
   const isLong = value.length > lineBytesMax;
   const leased = lease === '0' ? '' : ` --lease=${hex(lease)}`;
   return {
     kvctl: isLong
-      ? withArguments(`put${leased}`, [key], ' <value.bin')
-      : transaction([`mod(${goText(key)}) = "${modRevision}"`], [`put${leased} -- ${goText(key)} ${goText(value)}`]),
+      ? withArguments(`put${leased}${commented(comment)}`, [key], ' <value.bin')
+      : transaction([`mod(${goText(key)}) = "${modRevision}"`], [`put${leased} -- ${goText(key)} ${goText(value)}`], comment),
     powershell: `Set-KvKey ${powershellText(key)} ${isLong ? '([IO.File]::ReadAllBytes("$PWD/value.bin"))' : powershellText(value)}`
       + `${lease === '0' ? '' : ` -LeaseId 0x${hex(lease)}`} -IfModRevision ${modRevision}`,
   };
 }
 
 /** Writes a secret. The commands never contain it: they prompt for a line, and read other values from a file. */
-export function putSecretLines(key, { isText, isLine }, lease, modRevision) {
+export function putSecretLines(key, { isText, isLine }, lease, modRevision, comment) {
   const leased = lease === '0' ? '' : ` --lease=${hex(lease)}`;
   const file = `([IO.File]::ReadAll${isText ? 'Text' : 'Bytes'}("$PWD/value.bin")) -Secret`;
   return {
-    kvctl: withArguments(`secret put${isText ? '' : ' --bytes'}${leased}`, [key], isLine ? '' : ' <value.bin'),
+    kvctl: withArguments(`secret put${isText ? '' : ' --bytes'}${leased}${commented(comment)}`, [key], isLine ? '' : ' <value.bin'),
     powershell: `Set-KvKey ${powershellText(key)} ${isLine ? '(Read-Host -AsSecureString)' : file}`
       + `${lease === '0' ? '' : ` -LeaseId 0x${hex(lease)}`} -IfModRevision ${modRevision}`,
   };
@@ -108,26 +113,26 @@ export function releaseLines(name, key, createRevision) {
 }
 
 /** Deletes a key only if it has not changed. */
-export function deleteLines(key, modRevision) {
+export function deleteLines(key, modRevision, comment) {
   return {
-    kvctl: transaction([`mod(${goText(key)}) = "${modRevision}"`], [`del -- ${goText(key)}`]),
+    kvctl: transaction([`mod(${goText(key)}) = "${modRevision}"`], [`del -- ${goText(key)}`], comment),
     powershell: `Invoke-KvTransaction -If (New-KvCompare ${powershellText(key)} -ModRevision ${modRevision})`
       + ` -Then (New-KvOperation Remove ${powershellText(key)})`,
   };
 }
 
 /** Copies or renames a key or a folder. kvctl has no command for it, but its transactions can do it for a few keys. */
-export function copyLines(from, to, previewed, { isFolder, isMove }) {
+export function copyLines(from, to, previewed, { isFolder, isMove, comment }) {
   const names = [from, to].map(isFolder ? powershellPrefix : powershellText).join(' ');
   const flags = (isFolder ? ' -Prefix' : '') + (previewed.changed > 0 ? ' -Force' : '');
   return {
-    kvctl: plannedTransaction(previewed),
+    kvctl: plannedTransaction(previewed, comment),
     powershell: `${isMove ? 'Rename' : 'Copy'}-KvKey ${names}${flags}`,
   };
 }
 
 /** Returns null if the change is too large for a command line. */
-function plannedTransaction({ keys }) {
+function plannedTransaction({ keys }, comment) {
   if (keys.some(({ isDeleted, value }) => !isDeleted && value === null)) {
     return null;
   }
@@ -138,7 +143,7 @@ function plannedTransaction({ keys }) {
     const name = goText(atob(key));
     return isDeleted ? `del -- ${name}` : `put${leased} -- ${name} ${goText(atob(value))}`;
   });
-  const line = transaction(conditions, operations);
+  const line = transaction(conditions, operations, comment);
   return line.length > lineBytesMax ? null : line;
 }
 
@@ -158,18 +163,24 @@ export function restoreFolderLines(folder, revision) {
   return { powershell: `Restore-KvKey ${powershellPrefix(folder)} -Prefix -Revision ${revision}` };
 }
 
+/** Undoes one change from the list of a folder. */
+export function undoLines(folder, revision, isForced) {
+  const change = `Get-KvChange ${powershellPrefix(folder)} | Where-Object Revision -EQ ${revision} | Select-Object -First 1`;
+  return { powershell: `${change} | Undo-KvChange${isForced ? ' -Force' : ''}` };
+}
+
 /** Deletes all keys with a prefix. */
-export function deleteFolderLines(prefix) {
+export function deleteFolderLines(prefix, comment) {
   return {
-    kvctl: withArguments('del --prefix', [prefix]),
+    kvctl: withArguments(`del --prefix${commented(comment)}`, [prefix]),
     powershell: `Remove-KvKey ${powershellPrefix(prefix)} -Prefix`,
   };
 }
 
 /** Creates a transaction, the only conditional write in kvctl. It is read from standard input. */
-function transaction(conditions, operations) {
+function transaction(conditions, operations, comment) {
   const lines = [...conditions, '', ...operations, '', ''];
-  return `printf '%s\\n' ${lines.map(line => `'${line}'`).join(' ')} | ${kvctl('txn')}`;
+  return `printf '%s\\n' ${lines.map(line => `'${line}'`).join(' ')} | ${kvctl(`txn${commented(comment)}`)}`;
 }
 
 /** Quotes text like Go, for use within shell quotes. */

@@ -34,7 +34,7 @@ export async function copyKeys(from, options, signal) {
       return `This ${isMove ? 'renames' : 'copies'} ${keys}“${label(from)}”${time} to “${label(target())}”, `
         + 'in one revision.';
     },
-    lines: previewed => revision > 0 ? null : copyLines(from, target(), previewed, { isFolder, isMove }),
+    lines: (previewed, comment) => revision > 0 ? null : copyLines(from, target(), previewed, { isFolder, isMove, comment }),
     done: isMove ? 'Renamed.' : 'Copied.',
     button: action,
   }, signal);

@@ -16,7 +16,53 @@ export function make(name, attributes, ...children) {
   }
 
   element.append(...flat(children));
-  return element;
+  return Object.keys(attributes ?? {}).some(key => key.startsWith('on')) ? asControl(element) : element;
+}
+
+/** Marks an element with event listeners, which update() can only keep or replace as a whole. */
+function asControl(element) {
+  return Object.assign(element, { markup: element.outerHTML });
+}
+
+/**
+ * Like fill(), but changes only what differs, so that the focus, selected text and open menus survive. Every refresh
+ * uses this. A control with the same markup keeps its old listeners, so its markup must identify its subject.
+ */
+export function update(element, ...children) {
+  const [old, fresh] = [[...element.childNodes], [...make('div', null, children).childNodes]];
+  old.slice(fresh.length).forEach(node => node.remove());
+  fresh.forEach((node, at) => at < old.length ? updateNode(old[at], node) : element.append(node));
+}
+
+function updateNode(old, fresh) {
+  const openMenu = old.markup && old.querySelector(':popover-open');
+  if (openMenu) {
+    openMenu.ontoggle = () => old.isConnected && updateNode(old, fresh);
+  } else if (old.nodeName !== fresh.nodeName || old.markup !== fresh.markup) {
+    const hasFocus = old.contains(document.activeElement);
+    old.replaceWith(fresh);
+    if (hasFocus && old.markup && fresh.markup) {
+      (fresh.querySelector('button') ?? fresh).focus({ preventScroll: true });
+    }
+  } else if (old instanceof Text) {
+    setText(old, fresh.data);
+  } else if (!old.markup) {
+    // The user opens and closes details.
+    const names = new Set([...old.getAttributeNames(), ...fresh.getAttributeNames()].filter(name => name !== 'open'));
+    setAttributes(old, Object.fromEntries([...names].map(name => [name, fresh.getAttribute(name)])));
+    update(old, [...fresh.childNodes]);
+  }
+}
+
+/** Updates the attributes that differ, and removes those that are null or false. */
+export function setAttributes(element, attributes) {
+  for (const [name, value] of Object.entries(attributes)) {
+    if (value === null || value === false) {
+      element.removeAttribute(name);
+    } else if (element.getAttribute(name) !== String(value)) {
+      element.setAttribute(name, value);
+    }
+  }
 }
 
 /** Replaces the content of an element. */
@@ -50,8 +96,8 @@ export function tableRow(headings, cells, attributes) {
 }
 
 /**
- * Updates a table to the rows [{ id, cells }]. Cells with the same markup stay in place with their event listeners, so that
- * the focus, selected text and open menus survive.
+ * Updates a table to the rows [{ id, cells }]. The rows that it already has keep their order, so that none changes places
+ * with another under the pointer. A new row follows the one before it in the list.
  */
 export function updateTable(element, rows) {
   const headings = [...element.querySelectorAll('th')].map(heading => heading.dataset.heading);
@@ -59,19 +105,16 @@ export function updateTable(element, rows) {
   const ids = new Set(rows.map(({ id }) => id));
   const old = new Map([...body.rows].map(row => [row.key, row]));
   old.forEach((row, id) => ids.has(id) || row.remove());
-  rows.forEach(({ id, cells }, at) => {
+  let previous = null;
+  for (const { id, cells } of rows) {
     const row = old.get(id) ?? Object.assign(tableRow(headings, headings.map(() => null)), { key: id });
-    [...row.cells].forEach((cell, column) => {
-      const content = make('div', null, cells[column]);
-      if (cell.key !== content.innerHTML) {
-        cell.key = content.innerHTML;
-        fill(cell, content);
-      }
-    });
-    if (body.rows[at] !== row) {
-      body.insertBefore(row, body.rows[at] ?? null);
+    [...row.cells].forEach((cell, column) => update(cell.firstChild, cells[column]));
+    if (!old.has(id)) {
+      body.insertBefore(row, previous ? previous.nextSibling : body.firstChild);
     }
-  });
+
+    previous = row;
+  }
 }
 
 /** Creates the empty state of a page or table: a sentence and, if possible, what to do. */
@@ -84,10 +127,18 @@ export function notify(text, isError = false, grade = isError ? 'bad' : 'good') 
   const notice = make('div', { class: `notice ${grade}` },
     make('span', null, text),
     make('button', { class: 'plain', 'aria-label': 'Close', onclick: () => notice.remove() }, '×'));
-  document.querySelector('.notices').append(notice);
+  const notices = document.querySelector('.notices');
+  // An error that repeats is shown once.
+  [...notices.children].find(other => isError && other.textContent === notice.textContent)?.remove();
+  notices.append(notice);
   if (!isError) {
     setTimeout(() => notice.remove(), 5_000);
   }
+}
+
+/** Removes the errors, which would otherwise remain for the next user of the tab. */
+export function clearErrors() {
+  document.querySelectorAll('.notices .bad').forEach(notice => notice.remove());
 }
 
 /**
@@ -178,7 +229,7 @@ export function menu(label, items) {
     } }, item[0]) : item));
   const button = make('button', { type: 'button', class: 'icon more', 'aria-label': label, title: label });
   button.popoverTargetElement = list;
-  return make('span', null, button, list);
+  return asControl(make('span', null, button, list));
 
   /** Puts the menu below its button, or above it if there is no room. */
   function place({ newState }) {
@@ -240,6 +291,19 @@ export function showSeconds(count) {
   const parts = [[days, 'd'], [hours, 'h'], [minutes, 'min'], [seconds % 60, 's']];
   const first = parts.findIndex(([value]) => value > 0);
   return first < 0 ? '0 s' : parts.slice(first, first + 2).filter(([value]) => value > 0).map(([value, unit]) => `${value} ${unit}`).join(' ');
+}
+
+/** A lock without an expiry has a lease of 100 years. */
+const endlessSeconds = 100 * 365 * 86_400;
+
+/** Whether a lease, as the API returns it, stands for "no expiry". */
+export function isEndless({ grantedTTL }) {
+  return Number(grantedTTL) >= endlessSeconds;
+}
+
+/** Creates a link to another member's console. Leaving this tab would end its login, which needs a quorum to renew. */
+export function memberLink(url, text) {
+  return make('a', { href: url, target: '_blank', rel: 'noopener', title: 'Opens in a new tab' }, text);
 }
 
 function flat(children) {

@@ -1,13 +1,11 @@
-// Saves the keys in a folder as a file.
+// Saves the keys in a folder as a file. The node writes its lines.
 
 import { call } from './api.js';
 import { label, labelled, utf8 } from './bytes.js';
 import { Pending, proposeChange } from './change.js';
 import { exportLines } from './commands.js';
 import { fill, make, showCount } from './dom.js';
-import { footerLine, headerLine, keyLine } from './keyfile.js';
 import { drawList, showLeftOut } from './plan.js';
-import { readSecrets } from './secrets.js';
 import { save } from './value.js';
 
 const listedMax = 100;
@@ -16,7 +14,7 @@ const listedMax = 100;
 export async function exportKeys(folder, { ranges, revision }, signal) {
   const name = `${(utf8(folder) ?? '').replace(/[^\w.-]+/g, '-').replace(/^-+|-+$/g, '') || 'keys'}.jsonl`;
   const progress = make('progress', { 'aria-label': 'Progress', hidden: true, value: 0 });
-  const list = make('div', { class: 'planned' });
+  const list = make('div');
   const secrets = make('select', { id: 'export-secrets' },
     make('option', { value: '' }, 'Choose …'),
     make('option', { value: 'Exclude' }, 'Leave them out'),
@@ -53,22 +51,18 @@ export async function exportKeys(folder, { ranges, revision }, signal) {
     },
     lines: () => revision > 0 ? null : exportLines(folder, name, secrets.value),
     async act(closed) {
-      const parts = [headerLine(at, folder)];
-      const includes = secrets.value === 'Include';
-      let count = 0;
+      const parts = [];
+      let last = null;
       Object.assign(progress, { max: countSaved(), value: 0, hidden: false });
-      for await (const { keys } of read(false, closed)) {
-        const rows = keys.filter(({ isSecret }) => includes || !isSecret)
-          .map(({ key, value, isSecret }) => ({ key: atob(key), value: atob(value), isSecret }));
-        const revealed = await readSecrets(rows.filter(({ isSecret }) => isSecret), closed);
+      for await (const { text } of read(false, closed)) {
         // Browsers can store blobs on disk.
-        parts.push(new Blob(rows.map(row => keyLine(row.key, revealed.get(row.key) ?? row))));
-        count += rows.length;
-        progress.value = count;
+        parts.push(new Blob([last ? '' : text.header, text.lines]));
+        last = text;
+        progress.value = text.saved;
       }
 
-      save(new Blob([...parts, footerLine(count)]), name);
-      return count;
+      save(new Blob([...parts, last.footer]), name);
+      return last.saved;
     },
     done: count => `${showCount(count, 'key')} exported.`,
     button: 'Export',
@@ -109,12 +103,15 @@ export async function exportKeys(folder, { ranges, revision }, signal) {
 
   /** Yields the pages of the export. The first response fixes the revision for all later ones. */
   async function* read(keysOnly, stopped) {
+    const options = { keysOnly, folder: btoa(folder), includesSecrets: !keysOnly && secrets.value === 'Include' };
+    let saved = 0;
     for (const range of ranges) {
       let key = range.key;
       while (key) {
-        const order = { key, rangeEnd: range.range_end, revision: at, keysOnly };
+        const order = { key, rangeEnd: range.range_end, revision: at, saved, ...options };
         const page = await call('/console/api/export', order, stopped);
         at ||= page.revision;
+        saved = page.text?.saved ?? 0;
         yield page;
         key = page.next;
       }

@@ -1,4 +1,4 @@
-// Shows the verdict that each member reports about itself, and sums the verdicts up for the cluster.
+// Shows the verdict that each member reports about itself, and the node's verdict on the cluster.
 // A grade is good, warn or bad, or empty if the health was not checked.
 
 import { settings } from './api.js';
@@ -9,7 +9,7 @@ const outages = {
   quorum: {
     text: 'No quorum',
     detail: 'This node cannot reach a majority of the voting members, so sign-ins, changes and most reads fail. '
-      + 'Start the stopped members, or repair the network between them.',
+      + 'Start the members that are not running, or repair the network between them.',
   },
   leader: { text: 'No leader', detail: 'Sign-ins, changes and most reads fail until the members elect one. If this lasts, check their logs.' },
   stall: { text: 'This node is stalled', detail: 'Its disk may be hanging, or the cluster cannot commit. Check its log, and use another member.' },
@@ -41,15 +41,13 @@ export function health(view) {
   const count = grades.length;
   const [healthy, unchecked] = ['good', ''].map(wanted => grades.filter(grade => grade === wanted).length);
   const kinds = view.alarms.map(alarm => alarm.kind);
-  const voters = view.members.filter(member => !member.isLearner);
-  const failed = voters.filter(member => !member.isConnected || problemsOf(member).length > 0);
-  const hasMajority = voters.length - failed.length > voters.length / 2;
-  const isFull = failed.some(member => problemsOf(member).some(({ kind }) => kind === 'writes'));
+  const isServing = view.health !== 'Unhealthy';
+  const isFull = view.members.some(member => !member.isLearner && problemsOf(member).some(({ kind }) => kind === 'writes'));
   return outage() ?? (!view.leader ? { text: 'No leader', grade: 'bad' }
     : kinds.includes('NOSPACE') ? { text: 'Out of space: writes are rejected', grade: 'bad' }
     : kinds.includes('CORRUPT') ? { text: 'The data of a member is corrupt', grade: 'bad' }
-    : !hasMajority && isFull ? { text: 'A disk is full: writes are rejected', grade: 'bad' }
-    : healthy + unchecked < count ? { text: `${healthy} of ${count} members are healthy${unchecked > 0 ? `, ${unchecked} unknown` : ''}`, grade: hasMajority ? 'warn' : 'bad' }
+    : !isServing && isFull ? { text: 'A disk is full: writes are rejected', grade: 'bad' }
+    : healthy + unchecked < count ? { text: `${healthy} of ${count} members are healthy${unchecked > 0 ? `, ${unchecked} unknown` : ''}`, grade: isServing ? 'warn' : 'bad' }
     : unchecked > 0 ? { text: `All ${count} members are connected`, grade: '' }
     : { text: count === 1 ? 'The member is healthy' : `All ${count} members are healthy`, grade: 'good' });
 }
@@ -62,11 +60,6 @@ export function currentFigures({ isConnected, isReporting, figures }) {
 /** Returns the problems that a member currently reports: { kind, reason, detail }. */
 export function problemsOf(member) {
   return currentFigures(member)?.problems ?? [];
-}
-
-/** Whether a member can help to form a quorum. */
-export function isResponsive(member) {
-  return member.isConnected && !problemsOf(member).some(({ kind }) => kind === 'stall');
 }
 
 /** Returns { text, grade, detail }. */

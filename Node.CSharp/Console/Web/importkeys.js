@@ -1,10 +1,10 @@
 // Writes the keys of a file.
 
-import { fromText, utf8 } from './bytes.js';
+import { readKeyFile } from './apply.js';
+import { fromText, label, utf8 } from './bytes.js';
 import { Pending } from './change.js';
 import { powershellText } from './commands.js';
 import { make, showCount } from './dom.js';
-import { readKeyFile } from './keyfile.js';
 import { asFolder, proposePlan } from './plan.js';
 
 /** Writes the keys of a file below a folder. Resolves to the folder; null if the user cancels. */
@@ -34,13 +34,13 @@ export async function importKeys(folder, separator, signal) {
       }
 
       if (file === null || file.rows.length === 0) {
-        throw new Pending(file ? 'There are no keys in this file.' : 'Choose a file.');
+        throw new Pending(file ? 'There are no keys in this file.' : picker.files[0] ? 'Reading the file …' : 'Choose a file.');
       }
 
       return [file, into(), keepsOld.checked];
     },
     order: () => ({ action: 'Import', rows: movedRows(into()), keepsExisting: keepsOld.checked }),
-    what: ({ added, changed }) => `This writes ${showCount(added + changed, 'key')}, in one revision.`,
+    what: ({ added, changed }) => `This writes ${showCount(added + changed, 'key')}, in one revision.${showMove(into())}`,
     lines() {
       const command = `Import-KvKey ${powershellText(fromText(picker.files[0].name))}`;
       const flag = keepsOld.checked ? ' -IfAbsent' : '';
@@ -60,9 +60,7 @@ export async function importKeys(folder, separator, signal) {
     const [chosen] = picker.files;
     file = null;
     target.dispatchEvent(new Event('checked', { bubbles: true }));
-    const loaded = await chosen?.arrayBuffer()
-      .then(bytes => readKeyFile(new Uint8Array(bytes)))
-      .catch(error => error);
+    const loaded = chosen && await readKeyFile(chosen).then(decode, error => error);
     if (chosen && chosen === picker.files[0]) {
       file = loaded;
       if (!isChosen) {
@@ -73,10 +71,25 @@ export async function importKeys(folder, separator, signal) {
     }
   }
 
-  function movedRows(to) {
-    // A file of Export-KvKey does not name its folder.
-    const from = file.folder ?? (file.rows.every(({ key }) => key.startsWith(to)) ? to : '');
-    return file.rows
-      .map(({ key, value, secretType }) => ({ key: btoa(to + key.slice(from.length)), value: btoa(value), secretType }));
+  /** Returns the prefix that the folder replaces. A file of Export-KvKey does not name its folder. */
+  function originFor(to) {
+    const from = file.folder ?? to;
+    return file.rows.every(({ key }) => key.startsWith(from)) ? from : '';
   }
+
+  function movedRows(to) {
+    const from = originFor(to);
+    return file.rows.map(row => ({ ...row, key: btoa(to + row.key.slice(from.length)) }));
+  }
+
+  function showMove(to) {
+    const [from, [{ key }]] = [originFor(to), file.rows];
+    return from === to ? '' : ` The keys land ${to === '' ? 'outside any folder' : `in “${label(to)}”`}, which is not where `
+      + `they came from: “${label(key)}” becomes “${label(to + key.slice(from.length))}”.`;
+  }
+}
+
+/** The values stay in Base64, because they only return to the node. */
+function decode({ folder, rows }) {
+  return { folder: folder === null ? null : atob(folder), rows: rows.map(row => ({ ...row, key: atob(row.key) })) };
 }

@@ -68,12 +68,12 @@ export async function editKey(key, row, signal, prefix = '') {
         : 'if there is no such key yet.'}${hidesLate ? ' Its earlier values stay readable in the history.' : ''}`;
     },
     warning: value.problem,
-    lines() {
+    lines(comment) {
       const modRevision = replaced?.modRevision ?? 0;
       const form = { isText: value.isText(), isLine: value.isText() && !/[\r\n]/.test(value.bytes()) };
       return secret.checked
-        ? putSecretLines(target(), form, leaseId(), modRevision)
-        : putLines(target(), value.bytes(), leaseId(), modRevision);
+        ? putSecretLines(target(), form, leaseId(), modRevision, comment)
+        : putLines(target(), value.bytes(), leaseId(), modRevision, comment);
     },
     async act(closed, comment) {
       const order = writing(target(), value.bytes(), leaseId(), replaced?.modRevision ?? 0);
@@ -91,7 +91,7 @@ export async function editKey(key, row, signal, prefix = '') {
         await write(order, comment);
       } catch (error) {
         // The node checks the lease first, and a lease that has ended has deleted its keys.
-        const lacksLease = error.message === 'etcdserver: requested lease not found';
+        const lacksLease = error.reason === 'etcdserver: requested lease not found';
         throw error instanceof ConflictError || lacksLease ? await explainConflict(written, lacksLease) : error;
       }
     },
@@ -158,10 +158,17 @@ export async function restoreKey(key, old, signal) {
   const lease = now?.lease ?? '0';
   const write = makeWriter();
   return proposeChange('Restore a value', {
-    what: () => `This writes the value of revision ${old.modRevision} (${showSize(old.value)}) to “${label(key)}” again`
-      + `${now ? `, and replaces the value of revision ${modRevision}` : ', which does not exist now'}.`,
+    what() {
+      if (now && isSecret(now.value) && !isSecret(old.value)) {
+        throw new Error('This key is a secret now, and cannot get a plain value. Delete the key first.');
+      }
+
+      return `This writes the value of revision ${old.modRevision} (${showSize(old.value)}) to “${label(key)}” again`
+        + `${now ? `, and replaces the value of revision ${modRevision}` : ', which does not exist now'}.`;
+    },
+    results: now && [make('h3', null, 'From now to afterwards'), showChanges(now.value, old.value)],
     warning: () => old.lease !== '0' && lease === '0' ? 'This value had a lease, but the restored key will never expire.' : null,
-    lines: () => putLines(key, old.value, lease, modRevision),
+    lines: comment => putLines(key, old.value, lease, modRevision, comment),
     act: (closed, comment) => write(writing(key, old.value, lease, modRevision), comment),
     hasComment: true,
     done: 'Value restored.',
@@ -173,7 +180,7 @@ export function deleteKey(key, row, signal) {
   const write = makeWriter();
   return proposeChange('Delete a key', {
     what: () => `This deletes “${label(key)}”, unless it has changed since revision ${row.modRevision}.`,
-    lines: () => deleteLines(key, row.modRevision),
+    lines: comment => deleteLines(key, row.modRevision, comment),
     act: (closed, comment) =>
       write({ action: 'Write', key: btoa(key), modRevision: row.modRevision }, comment),
     hasComment: true,
@@ -188,7 +195,7 @@ export function deleteFolder(prefix, signal) {
   return proposePlan('Delete many keys', {
     order: () => ({ action: 'Delete', key: btoa(prefix) }),
     what: previewed => `This deletes ${showDeleted(previewed)} with “${label(prefix)}”, in one revision.`,
-    lines: () => deleteFolderLines(prefix),
+    lines: (previewed, comment) => deleteFolderLines(prefix, comment),
     done: ({ deleted }) => `${showCount(deleted, 'key')} deleted.`,
     button: 'Delete',
     isDangerous: true,

@@ -5,7 +5,7 @@ import { label, utf8 } from './bytes.js';
 import { explain, notifyFailure } from './change.js';
 import { hex } from './commands.js';
 import { copyKeys } from './copykeys.js';
-import { copyButton, fill, make, menu, setText, showSeconds } from './dom.js';
+import { copyButton, fill, isEndless, make, menu, setText, showSeconds } from './dom.js';
 import { deleteKey, editKey, readKey, restoreKey, rowOf } from './keychange.js';
 import { makeHistory } from './keyhistory.js';
 import { follow } from './live.js';
@@ -16,12 +16,13 @@ import { isSecret, save, showSize, showValue } from './value.js';
 
 /**
  * Shows a key at a revision, or keeps it up to date if the revision is 0. Offers changes if the user has permission.
- * title is the element that names the key. onmove(key) is called after the key has been copied or renamed.
+ * title is the element that names the key. onmove(key) is called after the key has been copied or renamed, and
+ * onchange(revision) opens the change that a version belongs to.
  */
-export async function showKey(element, key, title, { revision, mayChange, onmove }, signal) {
+export async function showKey(element, key, title, { revision, mayChange, onmove, onchange }, signal) {
   const content = make('div');
   const actions = make('span', { class: 'actions' });
-  const versions = makeHistory(key, mayChange, signal);
+  const versions = makeHistory(key, mayChange, onchange, signal);
   /** The shown version of the key; null if it does not exist. */
   let row = null;
   const copy = options => copyKeys(key, options, signal).then(name => name !== null && onmove(name));
@@ -114,7 +115,12 @@ function fact(name, ...content) {
 function timeLeft(lease, signal) {
   const element = make('span', { class: 'muted' });
   const count = async () => {
-    const { TTL = '0' } = await call('/v3/lease/timetolive', { ID: lease }, signal);
+    const { TTL = '0', grantedTTL } = await call('/v3/lease/timetolive', { ID: lease }, signal);
+    if (isEndless({ grantedTTL })) {
+      setText(element, 'never expires');
+      return;
+    }
+
     const end = performance.now() + 1_000 * Number(TTL);
     let again = 10;
     const timer = setInterval(() => {

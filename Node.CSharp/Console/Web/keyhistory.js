@@ -12,7 +12,8 @@ import { isSecret, showSize, showValue } from './value.js';
 /** Maximum number of versions to keep and show. */
 const versionsMax = 500;
 
-export function makeHistory(key, mayChange, signal) {
+/** onchange(revision) opens the change that a version belongs to. */
+export function makeHistory(key, mayChange, onchange, signal) {
   const ranges = [{ key: btoa(key) }];
   const list = make('ol', { class: 'versions' });
   const rest = make('p', { class: 'muted', hidden: true }, 'Older versions are not shown.');
@@ -42,13 +43,13 @@ export function makeHistory(key, mayChange, signal) {
   }
 
   async function read() {
-    const { changes, revision, cut } = await readChanges(ranges, last + 1, versionsMax, signal);
+    const { changes, revision, compacted, cut } = await readChanges(ranges, last + 1, versionsMax, signal);
     // Older versions would hide the gap before these.
     if (cut > 0) {
       fill(list);
     }
 
-    list.prepend(...changes.map(drawVersion));
+    list.prepend(...changes.map(version => drawVersion(version, compacted)));
     rest.hidden &&= cut === 0 && list.childElementCount <= versionsMax;
     while (list.childElementCount > versionsMax) {
       list.lastChild.remove();
@@ -58,13 +59,21 @@ export function makeHistory(key, mayChange, signal) {
     return revision;
   }
 
-  function drawVersion(version) {
+  function drawVersion(version, compacted) {
     const open = event => showVersion(version, event.target);
     return make('li', null,
       make('button', { disabled: version.isDeleted, onclick: open }, `Revision ${version.modRevision}`),
       make('span', null, version.isDeleted ? 'deleted' : showSize(version.value)),
       make('span', { class: 'record' },
-        make('span', { class: 'muted' }, version.time?.toLocaleString()), ' ', showAuthor(version)));
+        make('span', { class: 'muted' }, version.time?.toLocaleString()), ' ', showAuthor(version)),
+      version.modRevision > compacted && make('a', {
+        href: `#/keys?change=${version.modRevision}`, 'aria-label': `Whole change of revision ${version.modRevision}`, onclick: event => {
+          if (!event.ctrlKey && !event.metaKey) {
+            event.preventDefault();
+            onchange(version.modRevision);
+          }
+        },
+      }, 'Whole change'));
   }
 
   function showVersion(version, button) {

@@ -3,9 +3,11 @@
 
 import { call } from './api.js';
 import { after, label, labelled } from './bytes.js';
-import { fill, make, setText, showListedSize } from './dom.js';
+import { explain } from './change.js';
+import { fill, make, setAttributes, setText, showListedSize } from './dom.js';
 
-const rowHeight = 32;
+/** Equals the height of .row, which grows with the user's text size. */
+const rowHeight = 2 * parseFloat(getComputedStyle(document.documentElement).fontSize);
 
 /** Minimum and maximum number of folder items to load at a time. In between, load as many as there already are. */
 const pageMin = 500;
@@ -91,6 +93,18 @@ export function makeTree(onpick, signal) {
     };
   }
 
+  /** Reads a part that was loaded before. A search takes several requests, and the rows stay until the last one. */
+  async function listPart(folder, start, end) {
+    const asked = view;
+    const answer = await list(folder, pageMax, start, end);
+    while (answer.next !== null && answer.items.length < pageMax && view === asked) {
+      const { items, next } = await list(folder, pageMax, answer.next, end);
+      Object.assign(answer, { items: answer.items.concat(items), next });
+    }
+
+    return answer;
+  }
+
   /** Loads the next items of a folder. */
   async function more(folder) {
     if (folder.reading) {
@@ -168,7 +182,7 @@ export function makeTree(onpick, signal) {
         continue;
       }
 
-      const answer = await list(folder, pageMax, start, following ?? folder.end);
+      const answer = await listPart(folder, start, following ?? folder.end);
       revision ||= answer.revision;
       const known = new Map(before.map(item => [item.name, item]));
       const items = answer.items.map(item => renew(known.get(item.name), item));
@@ -266,12 +280,12 @@ export function makeTree(onpick, signal) {
     }
 
     setText(notice, rows.length > 0 ? '' : root === null ? 'Loading …' : view.search !== '' ? 'No keys match.' : 'There are no keys here.');
-    change(tree, { 'aria-activedescendant': lines.has(current) && `row-${current}` });
+    setAttributes(tree, { 'aria-activedescendant': lines.has(current) && `row-${current}` });
   }
 
   function drawItem(line, { item, folder, index, level }, at) {
     const isFolder = item.modRevision === undefined;
-    change(line, {
+    setAttributes(line, {
       class: `row${at === current ? ' current' : ''}${performance.now() - item.changedAt < flashMs ? ' changed' : ''}`,
       'aria-level': level,
       'aria-posinset': index + 1,
@@ -296,11 +310,11 @@ export function makeTree(onpick, signal) {
 
   /** The last row of a partly loaded folder. When it becomes visible, more items are loaded. */
   function drawRest(line, { folder, level }) {
-    change(line, { class: 'row muted', 'aria-level': level, 'aria-expanded': null, title: null });
+    setAttributes(line, { class: 'row muted', 'aria-level': level, 'aria-expanded': null, title: null });
     line.item = null;
     fill(line, view.search === '' ? 'Loading …' : 'Searching …');
     if (!folder.reading) {
-      more(folder).then(arrange, error => signal.aborted || fill(line, error.message));
+      more(folder).then(arrange, error => signal.aborted || fill(line, explain(error)));
     }
   }
 
@@ -436,15 +450,4 @@ export function folderOf(name, { start, end }, count) {
     cut: name.length,
     count,
   };
-}
-
-/** Updates the attributes that differ, and removes those that are null or false. */
-function change(element, attributes) {
-  for (const [name, value] of Object.entries(attributes)) {
-    if (value === null || value === false) {
-      element.removeAttribute(name);
-    } else if (element.getAttribute(name) !== String(value)) {
-      element.setAttribute(name, value);
-    }
-  }
 }

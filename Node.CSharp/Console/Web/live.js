@@ -49,12 +49,23 @@ export async function follow(intervals, read, signal, onlost = null) {
 
 /**
  * Calls read() after each delay, for a view of something that cannot be watched, such as a lease's time left.
- * Passes errors to onfail() and continues. Returns when the signal fires.
+ * Passes errors to onfail() and continues. Returns when the signal fires, and throws if the user has lost the permission.
  */
 export async function poll(read, milliseconds, signal, onfail) {
   await rest(milliseconds, signal);
   while (!signal.aborted) {
-    await read().catch(error => signal.aborted || onfail(error));
+    try {
+      await read();
+    } catch (error) {
+      if (error.code === permissionDenied) {
+        throw error;
+      }
+
+      if (!signal.aborted) {
+        onfail(error);
+      }
+    }
+
     await rest(milliseconds, signal);
   }
 }

@@ -21,6 +21,7 @@ export function showStartFlags({ member, members }) {
     make('p', null, 'Run this command on the new machine, with an empty data directory. Add its client URLs, '
       + 'and copy all other settings of the members, such as TLS and --auth-token. '
       + 'For another name, change it in both places.'),
+    member.isLearner && make('p', null, 'Once it has caught up, select “Promote” in its menu to let it vote.'),
     make('div', { class: 'line' },
       make('span', { class: 'muted' }, 'Shell'),
       make('code', { tabindex: 0, role: 'region', 'aria-label': 'Command to start the member' }, command),

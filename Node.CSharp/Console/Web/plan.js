@@ -1,9 +1,10 @@
 // The dialog of a change that the node plans: it lists the resulting keys, and then applies exactly those.
 
 import { apply, approve, countOf, preview } from './apply.js';
-import { label, labelled, utf8 } from './bytes.js';
-import { ConflictError, Pending, proposeChange } from './change.js';
+import { label, labelled } from './bytes.js';
+import { ConflictError, Pending, explain, proposeChange } from './change.js';
 import { fill, make, showCount } from './dom.js';
+import { makePicker } from './picker.js';
 
 /** Delay after the last typed character before asking for a preview. */
 const typingMs = 200;
@@ -11,21 +12,22 @@ const typingMs = 200;
 /**
  * Like proposeChange(), with these differences. inputs() returns the values on which the order depends, and
  * throws while they are incomplete. order() returns the order for the node. what(), lines() and done() get
- * its preview. The list calls onpick(key, preview) for a selected key, and below is shown below the list.
+ * its preview, and lines() also the comment. above(preview) returns the elements above the list of keys.
+ * showKey(element, plannedKey, preview) shows the effect on the selected key. advise(error) can add a sentence to a refusal.
  */
 export async function proposePlan(title, change, signal) {
-  const { inputs = () => [], order, what, lines, onpick, below, warns = true } = change;
-  const list = make('div', { class: 'planned' });
+  const { inputs = () => [], order, what, lines, above, showKey, advise, warns = true } = change;
+  const list = make('div');
   /** The plan for the present inputs: { inputs, ended, order, preview, approval, error }. */
   let plan = null;
   try {
     return await proposeChange(title, {
       ...change,
-      results: [list, below],
+      results: list,
       hasComment: true,
       what: describe,
       warning: () => showWarnings(plan.preview, warns),
-      lines: () => withLarge(lines(plan.preview), plan.preview),
+      lines: comment => withLarge(lines(plan.preview, comment), plan.preview),
       act: (closed, comment) => write(plan, comment),
     }, signal);
   } finally {
@@ -74,11 +76,12 @@ export async function proposePlan(title, change, signal) {
       loading.preview = await preview(loading.order, loading.ended.signal);
       loading.approval = approve(loading.preview);
     } catch (error) {
-      loading.error = error;
+      const advice = advise?.(error);
+      loading.error = advice ? new Error(`${explain(error)} ${advice}`) : error;
     }
 
     if (plan === loading) {
-      fill(list, loading.error ? retryButton() : drawKeys(loading.preview, onpick));
+      fill(list, loading.error ? retryButton() : [above?.(loading.preview), drawKeys(loading.preview, showKey)]);
       list.dispatchEvent(new Event('checked', { bubbles: true }));
     }
   }
@@ -107,7 +110,7 @@ export async function proposePlan(title, change, signal) {
 
 /** Adds the separator to the name of a folder, so that "svc/host" becomes "service/host". */
 export function asFolder(name, separator) {
-  return /[\p{L}\p{Nd}]$/u.test(utf8(name) ?? '') && !name.endsWith(separator) ? name + separator : name;
+  return name === '' || name.endsWith(separator) ? name : name + separator;
 }
 
 /** Returns the sentences about the keys that a change leaves out; empty for none. */
@@ -122,7 +125,7 @@ function showWarnings(previewed, warnsOfOverwriting) {
   const large = 'This change sends watchers more than 4 MiB at once, which stops the watches of many etcd '
     + 'clients. Continue only if all watchers of these keys accept larger messages. Otherwise change fewer '
     + 'keys at once, or use PowerShell with -NonAtomic.';
-  const warnings = [previewed.isLarge && large, warnsOfOverwriting && showOverwritten(previewed)];
+  const warnings = [previewed.surprise, previewed.isLarge && large, warnsOfOverwriting && showOverwritten(previewed)];
   return warnings.filter(Boolean).join(' ') || null;
 }
 
@@ -140,25 +143,23 @@ function showOverwritten({ changed, overwritten }) {
   return `${subject} and will be overwritten: ${names}${changed > overwritten.length ? ' …' : ''}`;
 }
 
-function drawKeys(previewed, onpick) {
-  const items = previewed.keys.map(planned => {
-    const key = atob(planned.key);
-    const content = [drawEffect(planned), make('span', { class: 'name' }, labelled(key))];
-    return onpick
-      ? make('button', { type: 'button', class: 'plain', onclick: () => onpick(key, previewed) }, content)
-      : make('div', null, content);
-  });
-  return drawList(items, countOf(previewed));
+function drawKeys(previewed, showKey) {
+  const draw = planned => [drawEffect(planned), make('span', { class: 'name' }, labelled(atob(planned.key)))];
+  if (!showKey) {
+    return drawList(previewed.keys.map(planned => make('div', null, draw(planned))), countOf(previewed));
+  }
+
+  const picker = makePicker((element, planned) => showKey(element, planned, previewed));
+  return [drawList(previewed.keys.map(planned => picker.button(planned, draw(planned))), countOf(previewed)), picker.element];
 }
 
 /** Lists the first of a number of resulting keys. */
 export function drawList(items, count) {
   const rest = count - items.length;
-  return [
+  return make('div', { class: 'planned' },
     make('ol', { class: 'differences', tabindex: 0, 'aria-label': 'Resulting keys' },
       items.map(item => make('li', null, item))),
-    rest > 0 && make('p', { class: 'muted' }, `and ${rest.toLocaleString('en')} more`),
-  ];
+    rest > 0 && make('p', { class: 'muted' }, `and ${rest.toLocaleString('en')} more`));
 }
 
 function drawEffect({ isDeleted, modRevision }) {

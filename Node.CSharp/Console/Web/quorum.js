@@ -1,8 +1,7 @@
-// Explains what a membership change means for the quorum, and why the cluster has refused one.
+// Explains what a membership change means for the quorum, and why the cluster has refused one. The node counts the voters.
 
 import { call, unavailable } from './api.js';
 import { cluster, readCluster } from './cluster.js';
-import { isResponsive } from './health.js';
 
 const list = new Intl.ListFormat('en');
 
@@ -12,12 +11,30 @@ export function previewRemoval({ id, isLearner }) {
     return { effect: 'A learner does not vote, so the quorum stays the same.', warning: null };
   }
 
-  const { count, quorum, absent, spare } = countVoters(cluster.view, id);
-  return count === 0 ? { effect: '', warning: 'This is the only voting member.' } : {
-    effect: `The quorum is then ${quorum} of ${count}${spare < 0 ? '' : spare === 0 ? ', and the cluster cannot tolerate another failure'
-      : `, and the cluster can tolerate ${spare} more ${spare === 1 ? 'failure' : 'failures'}`}.`,
-    warning: spare < 0 ? `The remaining members would have no quorum, because ${showAbsent(absent)}.` : null,
-  };
+  const voters = cluster.view.votersAfterRemoving[id];
+  if (!voters) {
+    throw new Error('This member has already been removed.');
+  }
+
+  if (voters.count === 0) {
+    throw new Error('This is the only voting member. Add and promote another one first.');
+  }
+
+  const { count, quorum, spare } = voters;
+  return spare < 0
+    ? { effect: `The quorum is then ${quorum} of ${count}.`, warning: `The remaining members would have no quorum, because ${showAbsent(findAbsent(id))}.` }
+    : { effect: `The quorum is then ${quorum} of ${count}, and the cluster ${showTolerance(spare)}.`, warning: null };
+}
+
+/** Returns why a new voting member would stop the cluster; null if it would not. */
+export function findVoterProblem() {
+  const { count, quorum, working, spare } = cluster.view.votersAfterAdding;
+  return spare >= 0 ? null : `A new voting member would stop all writes until it runs: the quorum would be ${quorum} of ${count}, `
+    + `with only ${working} running. Add it as a learner, and promote it once it has caught up.`;
+}
+
+export function showTolerance(spare) {
+  return spare === 0 ? 'cannot tolerate another failure' : `can tolerate ${spare} more ${spare === 1 ? 'failure' : 'failures'}`;
 }
 
 /** Adds, promotes or removes a member; removed is its ID in the last case. Errors name the cause and the way out. */
@@ -25,37 +42,40 @@ export async function changeMember(action, request, removed = null) {
   await readCluster();
   // The request would time out, and might still take effect when the quorum returns.
   if (cluster.isCurrent && cluster.view.outage === 'quorum') {
-    throw new Error(`Nothing was changed: membership changes need a quorum, and ${showAbsent(countVoters(cluster.view).absent)}. `
+    throw new Error(`Nothing was changed: membership changes need a quorum, and ${showAbsent(findAbsent())}. `
       + 'If the members are lost for good, follow “Lost quorum” in the disaster recovery guide.');
+  }
+
+  const problem = action === 'add' && !request.isLearner && findVoterProblem();
+  if (problem) {
+    throw new Error(problem);
   }
 
   try {
     return await call(`/v3/cluster/member/${action}`, request);
   } catch (error) {
     const reason = explainRefusal(error, removed);
-    throw reason ? new Error(`${reason} (${error.message})`) : error;
+    throw reason ? new Error(reason) : error;
   }
 }
 
-function explainRefusal({ code, message }, removed) {
-  if (/unhealthy cluster|not enough started members/.test(message)) {
-    const { count, absent } = countVoters(cluster.view, removed);
-    return count === 0 ? 'Refused: a cluster needs at least one voting member. Add another one first.'
-      : absent.length > 0 ? `Refused to protect the quorum: ${showAbsent(absent)}. Start or remove ${list.format(absent)} first.`
+function explainRefusal({ code, reason }, removed) {
+  if (/unhealthy cluster|not enough started members/.test(reason)) {
+    const absent = findAbsent(removed);
+    return absent.length > 0 ? `Refused to protect the quorum: ${showAbsent(absent)}. Start or remove ${list.format(absent)} first.`
       : 'Refused to protect the quorum: too few members have been connected to the leader for 5 seconds. Try again shortly.';
   }
 
-  return /in sync with leader/.test(message) ? 'Refused: the learner must be running and have caught up with the leader.'
+  return /in sync with leader/.test(reason) ? 'Refused: the learner must be running and have caught up with the leader.'
     : code === unavailable ? 'The change was not confirmed, but may still take effect. Check the members before you try again.'
     : null;
 }
 
-/** Returns the number of voters, their quorum, the names of those that do not respond, and how many more may fail. */
-export function countVoters({ members }, exceptId = null) {
-  const voters = members.filter(member => !member.isLearner && member.id !== exceptId);
-  const quorum = Math.floor(voters.length / 2) + 1;
-  const absent = voters.filter(member => !isResponsive(member)).map(member => member.name || member.id);
-  return { count: voters.length, quorum, absent, spare: voters.length - absent.length - quorum };
+/** Returns the names of the voters that do not respond. */
+function findAbsent(exceptId = null) {
+  return cluster.view.members
+    .filter(member => !member.isLearner && !member.isResponsive && member.id !== exceptId)
+    .map(member => member.name || member.id);
 }
 
 function showAbsent(names) {

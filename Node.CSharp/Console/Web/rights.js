@@ -2,6 +2,7 @@
 
 import { call, settings, unavailable, user } from './api.js';
 import { after, interval } from './bytes.js';
+import { cluster } from './cluster.js';
 import { rest } from './live.js';
 
 const retryMs = 2_000;
@@ -16,9 +17,30 @@ export async function loadRights(signal) {
     return { ...rightsOf(settings.mayWrite, []), readable: prefix => [interval(prefix)] };
   }
 
+  const authRevision = cluster.view?.authRevision;
   const { roles = [] } = await call('/v3/auth/user/get', { name: user() }, signal);
   const granted = roles.includes('root') ? [] : await Promise.all(roles.map(role => call('/v3/auth/role/get', { role }, signal)));
-  return rightsOf(roles.includes('root'), granted.flatMap(({ perm = [] }) => perm));
+  return { ...rightsOf(roles.includes('root'), granted.flatMap(({ perm = [] }) => perm)), authRevision };
+}
+
+/** Calls onchange(rights) whenever the user's permissions differ from the last ones, until the signal fires. */
+export function followRights({ authRevision, summary }, onchange, signal) {
+  let isLoading = false;
+  addEventListener('cluster', async () => {
+    if (isLoading || !settings.hasUsers || !cluster.isCurrent || cluster.view.authRevision === authRevision) {
+      return;
+    }
+
+    isLoading = true;
+    // After a failure, the next state of the cluster causes another attempt.
+    const rights = await loadRights(signal).catch(error => console.debug(error));
+    isLoading = false;
+    authRevision = rights?.authRevision;
+    if (rights && rights.summary !== summary && !signal.aborted) {
+      ({ summary } = rights);
+      onchange(rights);
+    }
+  }, { signal });
 }
 
 /** Like loadRights(), but outlasts an outage: reading permissions needs a quorum. Throws when the signal fires. */
@@ -44,6 +66,7 @@ function rightsOf(isRoot, permissions) {
   const changed = intervals.filter(({ permType }) => permType !== 'READ');
   return {
     isRoot,
+    summary: JSON.stringify([isRoot, intervals]),
     changesAny: isRoot || changed.length > 0,
     mayChange: (start, end = `${start}\0`) => isRoot
       || changed.some(granted => granted.start <= start && (granted.end === '\0' || (end !== '\0' && end <= granted.end))),

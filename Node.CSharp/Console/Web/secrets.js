@@ -8,30 +8,11 @@ import { clearSecretLines } from './commands.js';
 import { fill, make, showCount } from './dom.js';
 import { showContent } from './value.js';
 
-/** The limits of one request. */
-const keysMax = 1_000;
-const keyBytesMax = 512 << 10;
-
-/**
- * Reads the secrets of rows { key, value }. Returns a map from each key to { value, type }.
- * @throws an Error if a row is not the current version
- */
-export async function readSecrets(rows, signal) {
-  const found = new Map();
-  for (let done = 0; done < rows.length;) {
-    let bytes = 0;
-    const batch = rows.slice(done, done + keysMax)
-      .filter(({ key }, at) => (bytes += key.length) <= keyBytesMax || at === 0);
-    const { secrets } = await call('/v3/secrets/read', { keys: batch.map(({ key }) => btoa(key)) }, signal);
-    // A large response ends early.
-    secrets.forEach((secret, at) => found.set(batch[at].key, contentOf(secret, batch[at])));
-    done += secrets.length;
-  }
-
-  return found;
+async function readStored(key, signal) {
+  return (await call('/v3/secrets/read', { keys: [btoa(key)] }, signal)).secrets[0];
 }
 
-function contentOf({ reference = '', value = '', type = '', is_lost: isLost }, row) {
+function contentOf({ reference = '', value = '', is_lost: isLost }, row) {
   const name = `The secret “${label(row.key)}”`;
   if (atob(reference) !== row.value) {
     throw new Error(`${name} has changed, and only its current version can be read.`);
@@ -41,18 +22,18 @@ function contentOf({ reference = '', value = '', type = '', is_lost: isLost }, r
     throw new Error(`${name} has no value, because the cluster was restored without its data key.`);
   }
 
-  return { value: atob(value), type };
+  return atob(value);
 }
 
 /** Returns the bytes of the secret that a key has now; null if the key is not a secret. */
 export async function readCurrentSecret(key, signal) {
-  const { secrets: [secret] } = await call('/v3/secrets/read', { keys: [btoa(key)] }, signal);
-  return secret.reference ? contentOf(secret, { key, value: atob(secret.reference) }).value : null;
+  const secret = await readStored(key, signal);
+  return secret.reference ? contentOf(secret, { key, value: atob(secret.reference) }) : null;
 }
 
-/** Returns the bytes of a row's secret. */
+/** Returns the bytes of a row's secret. Throws if the row is not the current version. */
 export async function readSecret(row, signal) {
-  return (await readSecrets([row], signal)).get(row.key).value;
+  return contentOf(await readStored(row.key, signal), row);
 }
 
 /** Shows the current version of a secret, with a button that reveals its text. */

@@ -163,6 +163,7 @@ public sealed class ChangeTests(Store store) : IClassFixture<Store>
                 (learner["id"], learner["name"], learner["isLearner"], learner["isJoining"], learner["isConnected"]) = (id, id, true, true, isConnected);
                 leader["figures"]!["lags"]![id] = lag;
                 view["members"]!.AsArray().Add(learner);
+                view["votersAfterRemoving"]![id] = view["voters"]!.DeepClone();
             }
 
             await route.FulfillAsync(new() { Response = response, Body = view.ToJsonString() });

@@ -1,3 +1,4 @@
+using Deque.AxeCore.Playwright;
 using Harness;
 using Microsoft.Playwright;
 using Xunit;
@@ -77,6 +78,19 @@ internal static class Chromium
 
     /// <summary>Returns the cells below a heading.</summary>
     public static ILocator Column(this IPage page, string heading) => page.Locator($"td[data-heading='{heading}']");
+
+    /// <summary>Clicks the button with exactly this name.</summary>
+    public static Task PressButtonAsync(this IPage page, string name) =>
+        page.GetByRole(AriaRole.Button, new() { Name = name, Exact = true }).ClickAsync();
+
+    /// <summary>Opens another page of the console by its link.</summary>
+    public static Task NavigateAsync(this IPage page, string name) =>
+        page.Locator("header").GetByRole(AriaRole.Link, new() { Name = name, Exact = true }).ClickAsync();
+
+    /// <summary>Fails if the page breaks a rule of axe.</summary>
+    public static async Task RequireAccessibleAsync(this IPage page) =>
+        Assert.Empty((await page.RunAxe()).Violations.Select(violation =>
+            $"{violation.Help}: {string.Join(' ', violation.Nodes.Select(node => node.Html))}"));
 
     /// <summary>Returns a button of the open dialog.</summary>
     public static ILocator DialogButton(this IPage page, string name) =>

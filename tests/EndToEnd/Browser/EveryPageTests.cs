@@ -1,4 +1,5 @@
 using Deque.AxeCore.Playwright;
+using Harness;
 using Microsoft.Playwright;
 using Xunit;
 
@@ -32,4 +33,37 @@ public sealed class EveryPageTests(Cluster cluster) : IClassFixture<Cluster>
         },
         scheme,
         width);
+
+    [Fact]
+    public Task Headings_do_not_overlap_at_twice_the_text_size() => Chromium.VisitAsync(
+        cluster.Console(),
+        async page =>
+        {
+            const string FindOverflowing = """
+                cells => cells.filter(cell => {
+                  const text = document.createRange();
+                  text.selectNodeContents(cell);
+                  const isShown = getComputedStyle(cell.closest('thead')).position !== 'absolute';
+                  const [inner, outer] = [text, cell].map(box => box.getBoundingClientRect().right);
+                  return isShown && inner > outer + 1;
+                }).map(cell => cell.textContent)
+                """;
+            using var api = new JsonClient(cluster.Nodes.Nodes[0].ClientUrl);
+            await api.PostAsync("/v3/lease/grant", """{"ID":1,"TTL":6000}""");
+            await api.PostAsync("/v3/kv/put", $$"""{"key":"{{JsonClient.Base64("lock/1")}}","lease":1}""");
+            await api.PostAsync("/v3/kv/put", """{"key":"YQ=="}""");
+            await page.EvaluateAsync("document.documentElement.style.fontSize = '200%'");
+            await Assertions.Expect(page.Locator("body")).ToHaveCSSAsync("font-size", "28px");
+            foreach (var name in (string[])["Overview", "Keys", "Leases", "Locks", "Members"])
+            {
+                await page.NavigateAsync(name);
+                await Assertions.Expect(page.Locator($"[data-page={name.ToLowerInvariant()}] td").First)
+                    .ToBeVisibleAsync();
+                foreach (var width in (int[])[1_280, 1_920, 2_560])
+                {
+                    await page.SetViewportSizeAsync(width, 900);
+                    Assert.Empty(await page.Locator("th").EvaluateAllAsync<string[]>(FindOverflowing));
+                }
+            }
+        });
 }

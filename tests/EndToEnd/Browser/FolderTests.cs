@@ -49,6 +49,40 @@ public sealed class FolderTests(Store store) : IClassFixture<Store>
         });
     }
 
+    [Theory]
+    [InlineData("bracket", "cfg (old)")]
+    [InlineData("space", "cfg ")]
+    [InlineData("mark", "cafe\u0301")]
+    public async Task The_target_of_a_folder_is_always_a_folder(string folder, string target)
+    {
+        await store.PutAsync($"{folder}/host", "1");
+        await Chromium.VisitAsync(store.Page($"keys?folder={folder}/"), async page =>
+        {
+            await page.Locator(".details").ChooseAsync("Rename");
+            await page.GetByLabel("New name").FillAsync(target);
+            await page.DialogButton("Rename").ClickAsync();
+            await Expect(page.GetByText("Renamed.")).ToBeVisibleAsync();
+            Assert.Equal("1", await store.GetAsync($"{target}/host"));
+        });
+    }
+
+    [Fact]
+    public Task An_import_says_where_the_keys_land_if_they_came_from_elsewhere() =>
+        Chromium.VisitAsync(store.Page("keys?folder=test/"), async page =>
+        {
+            var content = """
+                {"format":"kv-export","version":1,"folder":"prod/"}
+                {"key":"prod/host","value":"1"}
+                {"count":1}
+                """u8.ToArray();
+            await page.PressButtonAsync("Import");
+            await page.GetByLabel("File from")
+                .SetInputFilesAsync(new FilePayload { Name = "prod.jsonl", MimeType = "", Buffer = content });
+            await Expect(page.Locator(".what")).ToContainTextAsync("“prod/host” becomes “test/host”");
+            await page.Locator("#key-folder").FillAsync("prod");
+            await Expect(page.Locator(".what")).ToHaveTextAsync("This writes 1 key, in one revision.");
+        });
+
     [Fact]
     public async Task A_rename_keeps_leases_and_leaves_the_claims_of_a_lock_in_place()
     {
@@ -147,8 +181,8 @@ public sealed class FolderTests(Store store) : IClassFixture<Store>
                 MimeType = "",
                 Buffer = Encoding.UTF8.GetBytes(text.Replace("\"value\"", "\"vallue\"", StringComparison.Ordinal)),
             });
-            await Expect(dialog.GetByRole(AriaRole.Alert)).ToHaveTextAsync("Line 2: “value” is missing or invalid.");
-        });
+            await Expect(dialog.GetByRole(AriaRole.Alert)).ToHaveTextAsync("Line 2: value is missing.");
+        }, expected: "status of 400");
     }
 
     [Fact]
@@ -166,7 +200,8 @@ public sealed class FolderTests(Store store) : IClassFixture<Store>
             await page.Locator(".details").ChooseAsync("Restore");
             await Expect(dialog).ToContainTextAsync("This restores 2 keys and deletes 1 key in “undo/”");
             await dialog.GetByRole(AriaRole.Button, new() { Name = "undo/000" }).ClickAsync();
-            await Expect(dialog.GetByRole(AriaRole.Region, new() { Name = "Value" }).Last).ToHaveTextAsync("wrong");
+            await Expect(dialog.GetByRole(AriaRole.Region, new() { Name = "Value" }))
+                .ToHaveTextAsync(["wrong", "right"]);
             await store.PutAsync("undo/002", "newer");
             await restore.ClickAsync();
             await Expect(dialog).ToContainTextAsync("changed in the meantime. Nothing was written.");

@@ -117,6 +117,45 @@ public sealed class OfferedCommandTests : IAsyncLifetime, IDisposable
         Assert.Equal("2", await GetAsync("app/a"));
     });
 
+    [Fact]
+    public Task The_command_for_an_undo_has_the_same_effect() => VisitAsync("PowerShell", async () =>
+    {
+        await PutAsync("app/a", "1");
+        await PutAsync("app/a", "2");
+        var bad = long.Parse(await RevisionAsync());
+        await PutAsync("app/b", "later");
+        await OpenAsync("keys");
+        await UndoTests.ReviewUndoAsync(_page, bad);
+        await RunAsync("Undo-KvChange");
+        Assert.Equal(("1", "later"), (await GetAsync("app/a"), await GetAsync("app/b")));
+
+        await OpenAsync($"keys?revision={bad}");
+        await Details.ChooseAsync("Restore");
+        await RunAsync("Restore-KvKey");
+        Assert.Equal(("2", null), (await GetAsync("app/a"), await GetAsync("app/b")));
+    });
+
+    [Theory]
+    [InlineData("key=app/a", "Delete")]
+    [InlineData("folder=app/", "Delete")]
+    [InlineData("key=app/a", "Rename")]
+    public Task The_command_for_kvctl_records_the_comment(string selection, string action) =>
+        VisitAsync("kvctl", async () =>
+        {
+            await PutAsync("app/a", "1");
+            await OpenAsync($"keys?{selection}");
+            await Details.ChooseAsync(action);
+            if (action == "Rename")
+            {
+                await _page.GetByLabel("New name").FillAsync("app/b");
+            }
+
+            await _page.GetByLabel("Comment").FillAsync("it's $1");
+            await RunAsync("--comment");
+            var history = await CallAsync("changes/list", new { key = JsonClient.Base64("app/a") });
+            Assert.Equal("it's $1", (string?)history["changes"]![0]!["comment"]);
+        });
+
     /// <summary>A shell would cut the name at the zero byte, and kvctl would delete other keys.</summary>
     [Fact]
     public Task A_folder_with_a_zero_byte_gets_no_command_for_kvctl() => VisitAsync("PowerShell", async () =>

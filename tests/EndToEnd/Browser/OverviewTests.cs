@@ -129,6 +129,7 @@ public sealed class OverviewTests(Cluster cluster) : IClassFixture<Cluster>
         {
             var response = await route.FetchAsync();
             var view = JsonNode.Parse(await response.TextAsync())!;
+            view["health"] = count > 1 ? "Unhealthy" : "Degraded";
             var reports = view["members"]!.AsArray().Select(member => member!["figures"]).OfType<JsonNode>();
             foreach (var (place, figures) in reports.Index())
             {

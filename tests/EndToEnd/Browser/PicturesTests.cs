@@ -14,7 +14,7 @@ public sealed class PicturesTests
     private static readonly (string Name, string Address)[] Pictures =
     [
         ("overview", "#/overview"),
-        ("keys", "#/keys?key=shop/settings"),
+        ("keys", "#/keys?folder=shop/features/"),
     ];
 
     private static readonly string Folder = Path.Combine(DocsPage.Repository, "docs", "images");
@@ -37,8 +37,9 @@ public sealed class PicturesTests
 
     private static async Task TakeAsync()
     {
-        using var cluster = await TestCluster.StartAsync(3, "--console=write", "--console-name=Staging", "--console-color=purple");
-        await FillAsync(cluster.Nodes[0].ClientUrl);
+        using var cluster =
+            await TestCluster.StartAsync(3, "--console-name=Staging", "--console-color=purple");
+        await FillAsync(cluster);
         using var end = new CancellationTokenSource();
         var work = cluster.Nodes.Select((node, i) => WorkAsync(node.ClientUrl, 40 / (i + 1), end.Token)).ToArray();
         await Task.Delay(WorkTime);
@@ -51,9 +52,10 @@ public sealed class PicturesTests
                     async page =>
                     {
                         await page.SetViewportSizeAsync(1_280, 800);
+                        await Team.SignInAsync(page, "anna");
                         await Assertions.Expect(page.Locator("main > div")).Not.ToBeEmptyAsync();
-                        // Wait for data that is loaded after the page itself: the status of other members, and the value of a
-                        // key.
+                        // Wait for data that is loaded after the page itself: the status of other members,
+                        // and the changes of a folder.
                         await Task.Delay(TimeSpan.FromSeconds(3));
                         var path = Path.Combine(Folder, $"{name}-{scheme.ToString().ToLowerInvariant()}.png");
                         await page.ScreenshotAsync(new() { Path = path });
@@ -67,12 +69,20 @@ public sealed class PicturesTests
     }
 
     /// <summary>Creates the sample data of a small shop.</summary>
-    private static async Task FillAsync(string url)
+    private static async Task FillAsync(TestCluster cluster)
     {
-        using var node = new JsonClient(url);
+        using var node = await StatementTests.EnableAuthenticationAsync(cluster);
+        foreach (var user in (string[])["anna", "deploy"])
+        {
+            await node.PostAsync("v3/auth/user/add", $$"""{"name":"{{user}}","password":"secret"}""");
+            await node.PostAsync("v3/auth/user/grant", $$"""{"user":"{{user}}","role":"root"}""");
+        }
+
         await PutAsync(node, "shop/settings", """{"currency":"EUR","delivery":{"free from":49.5,"days":[1,3]},"languages":["de","en","fr"],"open":true}""");
         foreach (var name in new[] { "basket", "catalogue", "checkout", "search" })
         {
+            await LogInAsync(node, name == "checkout" ? "anna" : "deploy");
+            node.UseHeader("kv-comment", Uri.EscapeDataString($"Enable the new {name}"));
             await PutAsync(node, $"shop/features/{name}", "on");
             await PutAsync(node, $"shop/services/{name}/n1", $$"""{"address":"10.0.0.{{name.Length}}:8080"}""");
         }
@@ -81,6 +91,7 @@ public sealed class PicturesTests
     private static async Task WorkAsync(string url, int rate, CancellationToken end)
     {
         using var node = new JsonClient(url);
+        await LogInAsync(node, "deploy");
         for (var i = 0; !end.IsCancellationRequested; i++)
         {
             // Varies the rate about once per minute.
@@ -89,6 +100,13 @@ public sealed class PicturesTests
             await node.PostAsync("v3/kv/range", $$"""{"key":"{{JsonClient.Base64("shop/settings")}}"}""", CancellationToken.None);
             await Task.Delay(TimeSpan.FromMilliseconds(pause), CancellationToken.None);
         }
+    }
+
+    private static async Task LogInAsync(JsonClient node, string user)
+    {
+        var login =
+            await node.PostAsync("v3/auth/authenticate", $$"""{"name":"{{user}}","password":"secret"}""");
+        node.UseToken((string?)login.Body["token"]);
     }
 
     private static Task<JsonReply> PutAsync(JsonClient node, string key, string value) => node.PostAsync(

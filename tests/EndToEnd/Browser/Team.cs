@@ -111,6 +111,20 @@ public sealed class Team : IAsyncLifetime
     internal Task PutAsync(string key, string value, long lease = 0) =>
         CallAsync("kv/put", new { key = JsonClient.Base64(key), value = JsonClient.Base64(value), lease });
 
+    /// <summary>Writes the same value to keys in one revision, and returns that revision.</summary>
+    internal async Task<long> ChangeAsync(string user, string comment, string value, params string[] keys)
+    {
+        using var api = await LogInAsync(user);
+        api.UseHeader("kv-comment", Uri.EscapeDataString(comment));
+        var success = keys.Select(key =>
+            new { request_put = new { key = JsonClient.Base64(key), value = JsonClient.Base64(value) } });
+        var response = await SendAsync(api, "kv/txn", new { success });
+        return long.Parse((string)response["header"]!["revision"]!);
+    }
+
+    internal async Task<string?> ReadAsync(string key) =>
+        await GetAsync(key) is { } row ? JsonClient.Text(row["value"]) : null;
+
     /// <summary>Returns the row of a key; null if the key does not exist.</summary>
     internal async Task<JsonNode?> GetAsync(string key) =>
         (await CallAsync("kv/range", new { key = JsonClient.Base64(key) }))["kvs"]?[0];

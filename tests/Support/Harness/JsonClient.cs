@@ -60,5 +60,12 @@ internal sealed class JsonClient(string url, string? authorityFile = null) : IDi
         return JsonNode.Parse(line)!["result"]!.AsObject();
     }
 
+    /// <summary>Sends a header with all later requests, instead of its earlier value.</summary>
+    public void UseHeader(string name, string value)
+    {
+        _http.DefaultRequestHeaders.Remove(name);
+        _http.DefaultRequestHeaders.Add(name, value);
+    }
+
     public void Dispose() => _http.Dispose();
 }

@@ -2,8 +2,10 @@
 
 import { after, fromParameter, fromText, label, labelled, toParameter, utf8 } from '../bytes.js';
 import { explain } from '../change.js';
+import { showChange } from '../changedetails.js';
+import { makeChangeList } from '../changelist.js';
 import { showBoth, showDifferences } from '../differences.js';
-import { copyButton, emptyState, fill, make, menu } from '../dom.js';
+import { copyButton, emptyState, fill, make, menu, update } from '../dom.js';
 import { copyKeys } from '../copykeys.js';
 import { exportKeys } from '../exportkeys.js';
 import { importKeys } from '../importkeys.js';
@@ -13,7 +15,7 @@ import { makeTree } from '../keytree.js';
 import { follow } from '../live.js';
 import { makeMoment, timesOf } from '../moment.js';
 import { restoreFolder } from '../restorekeys.js';
-import { loadRights } from '../rights.js';
+import { followRights, loadRights } from '../rights.js';
 import { addShortcuts } from '../shortcuts.js';
 
 export const title = 'Keys';
@@ -25,13 +27,13 @@ const narrow = matchMedia('(max-width: 60rem)');
 const typingMs = 100;
 
 export async function show(element, parameters, signal) {
-  const rights = await loadRights(signal);
+  let rights = await loadRights(signal);
   const prefix = fromParameter(parameters, 'prefix') ?? '';
   let search = parameters.get('search') ?? '';
   let inValues = parameters.has('values');
   let separator = parameters.get('separator') ?? '/';
   let key = fromParameter(parameters, 'key');
-  /** The selected folder, if no key is selected. */
+  /** The selected folder, if no key is selected, and the folder of a comparison. */
   let folder = fromParameter(parameters, 'folder') ?? prefix;
   let revision = Number(parameters.get('revision') ?? 0);
   /** The earlier of two compared revisions; null without a comparison. */
@@ -39,6 +41,8 @@ export async function show(element, parameters, signal) {
   let [oldest, newest] = [1, 1];
   /** Resolves when the keys have been loaded, and the available history is known, to whether there are any keys. */
   let opened;
+  /** The list of the selected folder's changes; null while a key is selected. */
+  let changeList = null;
 
   /** Stop the updates of the tree and of the selected key when another one is shown. */
   let browsing = new AbortController();
@@ -76,12 +80,13 @@ export async function show(element, parameters, signal) {
   const tree = makeTree(pick, signal);
   const differences = make('div');
   const details = make('section', { class: 'card details', 'aria-label': 'Key' });
+  const adding = make('button', { class: 'primary', title: 'Add key (n)', hidden: !rights.changesAny, onclick: add }, 'Add key');
   moment.element.append(comparing);
   fill(element,
     make('div', { class: 'toolbar' },
       field, make('label', { class: 'check' }, scope, 'Include values'), travel,
       menu('Options', [make('label', { for: 'separator' }, 'Folder separator'), divider]),
-      rights.changesAny && make('button', { class: 'primary', title: 'Add key (n)', onclick: add }, 'Add key')),
+      adding),
     times, past, fault,
     make('div', { class: 'keys' },
       make('div', { class: 'card' }, prefix !== '' && make('nav', { class: 'trail', 'aria-label': 'Folder' }, make('a', { href: '#/keys' }, 'All keys'), ' › ', labelled(prefix)),
@@ -92,6 +97,15 @@ export async function show(element, parameters, signal) {
   }, signal);
   browse();
   look();
+  followRights(rights, loaded => {
+    rights = loaded;
+    adding.hidden = !rights.changesAny;
+    browse();
+    look();
+  }, signal);
+  if (parameters.has('change')) {
+    openChange(folder, Number(parameters.get('change')));
+  }
 
   let typing;
   function type() {
@@ -140,18 +154,36 @@ export async function show(element, parameters, signal) {
     }
   }
 
+  /** Compares the selected time with now. Without a selected time, it compares the whole history. */
   function compare() {
-    since = since === null ? oldest : null;
+    since = since === null ? revision || oldest : null;
+    revision = 0;
+    folder = key === null ? folder : prefix;
     browse();
     look();
   }
 
   function pick(picked, isFolder = false) {
-    [key, folder] = isFolder ? [null, picked] : [picked, prefix];
+    [key, folder] = isFolder ? [null, picked] : [picked, since === null ? prefix : folder];
     remember(true);
+    if (isFolder && since !== null) {
+      browse();
+    }
+
     look();
     if (!isFolder && narrow.matches) {
       details.scrollIntoView();
+    }
+  }
+
+  async function openChange(scope, changed) {
+    if (await showChange(scope, changed, rights, signal)) {
+      if (revision > 0 || since !== null) {
+        since = null;
+        travelTo(0);
+      } else if (key === null) {
+        look();
+      }
     }
   }
 
@@ -180,7 +212,8 @@ export async function show(element, parameters, signal) {
       ...search === '' ? [] : [['search', search]],
       ...inValues ? [['values', '1']] : [],
       ...separator === '/' ? [] : [['separator', separator]],
-      ...key !== null ? [toParameter('key', key)] : folder === prefix ? [] : [toParameter('folder', folder)],
+      ...key === null ? [] : [toParameter('key', key)],
+      ...folder === prefix ? [] : [toParameter('folder', folder)],
       ...revision === 0 ? [] : [['revision', revision]],
       ...since === null ? [] : [['since', since]],
     ]);
@@ -213,7 +246,7 @@ export async function show(element, parameters, signal) {
       moment.show(revision, oldest, newest);
       if (isComparing) {
         earlier.show(since, oldest, newest);
-        await showDifferences(differences, prefix, Math.min(since, revision || newest), Math.max(since, revision || newest), pick, ended);
+        await showDifferences(differences, folder, Math.min(since, revision || newest), Math.max(since, revision || newest), pick, ended);
       } else {
         const selected = key ?? folder;
         if (selected !== prefix && search === '' && selected.startsWith(prefix)) {
@@ -226,6 +259,8 @@ export async function show(element, parameters, signal) {
             if (!ended.aborted) {
               newest = read;
               moment.show(0, oldest, newest);
+              // The list reports a failure when it reads its changes.
+              changeList?.check().catch(error => console.debug(error));
               if (!hasKeys && tree.hasKeys()) {
                 hasKeys = true;
                 opened = Promise.resolve(true);
@@ -274,13 +309,14 @@ export async function show(element, parameters, signal) {
     const ended = AbortSignal.any([signal, looking.signal]);
     tree.select(key ?? folder);
     details.classList.toggle('full', key !== null);
+    changeList = null;
     if (key === null) {
       showFolder(ended);
       return;
     }
 
     opened.catch(() => {}).then(() => since === null
-      ? showKey(details, key, trail(key), { revision, mayChange: rights.mayChange(key), onmove: open }, ended)
+      ? showKey(details, key, trail(key), { revision, mayChange: rights.mayChange(key), onmove: open, onchange: changed => openChange('', changed) }, ended)
       : showBoth(details, key, Math.min(since, revision || newest), Math.max(since, revision || newest), ended),
     ).catch(error => ended.aborted || fill(details, make('p', { class: 'fault' }, explain(error))));
   }
@@ -292,30 +328,51 @@ export async function show(element, parameters, signal) {
     const copy = options => copyKeys(folder, { ...options, isFolder: true, separator: end }, signal)
       .then(name => name !== null && open(name, true));
     const load = () => importKeys(folder, end, signal).then(into => into !== null && open(into, true));
+    const actions = make('span', { class: 'actions' }, offer(true));
+    const hint = make('div', null, make('p', { class: 'muted' }, 'Select a key to see its value.'));
     fill(details,
       make('div', { class: 'title' },
         folder === '' ? make('h2', null, 'All keys') : [trail(folder), copyButton('Copy the name of the folder', () => utf8(folder) ?? label(folder))],
-        make('span', { class: 'actions' },
-          mayChange && make('button', { onclick: load }, 'Import'),
-          make('button', { onclick: () => exportKeys(folder, { ranges: rights.readable(folder), revision }, signal) }, 'Export'),
-          folder !== '' && menu('More', [
-            ['Watch changes', () => {
-              location.hash = `#/watch?${new URLSearchParams([toParameter('prefix', folder)])}`;
-            }],
-            revision > 0 && rights.mayChange(folder, after(folder))
-              && ['Restore …', () => restoreFolder(folder, revision, signal).then(isDone => isDone && travelTo(0))],
-            rights.changesAny && ['Copy to …', () => copy({ revision })],
-            mayChange && ['Rename …', () => copy({ isMove: true })],
-            mayChange && ['Delete …', () => deleteFolder(folder, signal)],
-          ]))),
-      make('p', { class: 'muted' }, 'Select a key to see its value.'));
-    if (await opened.catch(() => true) || ended.aborted || folder !== prefix) {
+        actions),
+      hint);
+    // The page already reports why the keys cannot be read.
+    const hasKeys = await opened.catch(() => null);
+    if (hasKeys === null || ended.aborted) {
       return;
     }
 
-    fill(details, emptyState(revision > 0 ? 'There were no keys then.' : 'There are no keys yet.',
+    const span = since === null || revision === 0 ? { after: since ?? 0, upTo: revision }
+      : { after: Math.min(since, revision), upTo: Math.max(since, revision) };
+    changeList = makeChangeList(folder, span, changed => openChange(folder, changed), ended);
+    details.append(changeList.element);
+    if (hasKeys || folder !== prefix) {
+      return;
+    }
+
+    update(actions, offer(false));
+    fill(hint, emptyState(revision > 0 ? 'There were no keys then.' : 'There are no keys yet.',
       mayChange && make('button', { class: 'primary', onclick: add }, 'Add the first key'),
       mayChange && make('button', { onclick: load }, 'Import a file')));
+
+    function offer(isFilled) {
+      const isFolder = folder !== '';
+      const items = [
+        isFolder && ['Watch changes', () => {
+          location.hash = `#/watch?${new URLSearchParams([toParameter('prefix', folder)])}`;
+        }],
+        revision > 0 && rights.mayChange(folder, after(folder))
+          && ['Restore …', () => restoreFolder(folder, revision, signal).then(isDone => isDone && travelTo(0))],
+        isFilled && isFolder && rights.changesAny && ['Copy to …', () => copy({ revision })],
+        isFilled && isFolder && mayChange && ['Rename …', () => copy({ isMove: true })],
+        isFilled && isFolder && mayChange && ['Delete …', () => deleteFolder(folder, signal).then(isDone => isDone && look())],
+      ];
+      const save = () => exportKeys(folder, { ranges: rights.readable(folder), revision }, signal);
+      return [
+        mayChange && make('button', { onclick: load }, 'Import'),
+        make('button', { disabled: !isFilled, onclick: save }, 'Export'),
+        items.some(Boolean) && menu('More', items),
+      ];
+    }
   }
 
   /** Creates a title with links to the folders above a key or folder. */
@@ -333,6 +390,7 @@ export async function show(element, parameters, signal) {
       }, labelled(part));
     }));
   }
+
   /** Splits a name after each separator. */
   function partsOf(name) {
     const end = fromText(separator);

@@ -1,10 +1,10 @@
 // Leases with their remaining time and their keys.
 
-import { call, mayWrite, permissionDenied, user } from '../api.js';
-import { fromText, interval, labelled, toParameter } from '../bytes.js';
-import { ConflictError, proposeChange } from '../change.js';
+import { ApiError, call, mayWrite, permissionDenied, user } from '../api.js';
+import { fromText, interval, labelled, toParameter, utf8 } from '../bytes.js';
+import { ConflictError, explain, proposeChange } from '../change.js';
 import { hex, kvctl } from '../commands.js';
-import { copyButton, emptyState, fill, make, menu, setText, showSeconds, table, tableRow } from '../dom.js';
+import { copyButton, emptyState, fill, isEndless, make, menu, setText, showSeconds, table, update, updateTable } from '../dom.js';
 import { poll } from '../live.js';
 
 export const title = 'Leases';
@@ -30,6 +30,10 @@ export async function show(element, parameters, signal) {
   let shownMax = shownAtFirst;
   let wanted = parameters.get('id');
   let typing = null;
+  /** The IDs in the order in which the page first saw them. The node sorts them by their expiry, which every renewal changes. */
+  let order = new Set();
+  /** The last state of each shown lease, by its ID. */
+  let shownLeases = new Map();
   const filter = make('input', {
     type: 'search', id: 'filter', value: parameters.get('filter'), autocapitalize: 'none', spellcheck: 'false', oninput: () => {
       clearTimeout(typing);
@@ -39,14 +43,13 @@ export async function show(element, parameters, signal) {
   const headings = ['Lease', 'Time left', 'Keys', ...mayWrite() ? ['Actions'] : []];
   const said = make('span', { class: 'muted', role: 'status' });
   const list = table('Leases', headings, []);
-  const rows = list.querySelector('tbody');
   const empty = emptyState(noLeases);
   const more = make('button', { hidden: true, onclick: () => {
     shownMax *= 2;
-    read();
+    read().catch(fail);
   } }, 'Show more');
   fill(element,
-    make('div', { class: 'head' }, said, mayWrite() && make('button', { class: 'primary', onclick: () => grant().then(read) }, 'Grant a lease')),
+    make('div', { class: 'head' }, said, mayWrite() && make('button', { class: 'primary', onclick: () => grant().then(read).catch(fail) }, 'Grant a lease')),
     make('div', { class: 'find' }, make('label', { for: 'filter' }, 'Filter by ID or key'), filter),
     list, empty, more);
 
@@ -55,7 +58,7 @@ export async function show(element, parameters, signal) {
 
   function fail(error) {
     if (!signal.aborted) {
-      fill(said, error.message);
+      update(said, explain(error));
     }
   }
 
@@ -123,7 +126,9 @@ export async function show(element, parameters, signal) {
     const text = filter.value.trim();
     const { ids, isPartial, hasOthers } = await listLeases(text);
     const found = wanted && idsOf(wanted);
-    const { matches, isWhole } = await search(ids, text);
+    const present = new Set(ids);
+    order = new Set([...[...order].filter(id => present.has(id)), ...ids]);
+    const { matches, isWhole } = await search([...order], text);
     const shown = found || matches.slice(0, shownMax);
     const known = await Promise.all(shown.map(readLease));
     const living = known.filter(({ TTL = '0' }) => Number(TTL) >= 0);
@@ -132,7 +137,7 @@ export async function show(element, parameters, signal) {
       return;
     }
 
-    fill(said, found
+    update(said, found
       ? [living.length === 0 ? `Lease ${wanted} has ended. ` : '',
         make('button', { onclick: applyFilter }, 'Show all leases')]
       : ids.length > 0 && [
@@ -145,30 +150,22 @@ export async function show(element, parameters, signal) {
     setText(empty.firstChild, isPartial ? 'No lease has a key that you may read.' : noLeases);
     list.hidden = living.length === 0;
     more.hidden = Boolean(found) || matches.length <= shownMax;
-
-    // Reuse the rows of existing leases, so that a click is not lost during an update.
-    const old = new Map([...rows.children].map(row => [row.id, row]));
-    const now = living.map(lease => {
-      const row = old.get(`lease-${lease.ID}`) ?? drawLease(lease.ID);
-      setText(row.children[1].firstChild, `${showSeconds(lease.TTL ?? 0)} of ${showSeconds(lease.grantedTTL ?? 0)}`);
-      const drawn = [Boolean(found), lease.hasHiddenKeys, lease.keys].join();
-      if (row.keys !== drawn) {
-        row.keys = drawn;
-        fill(row.children[2].firstChild, drawKeys(lease, found ? ownKeysMax : keysMax));
-      }
-
-      return row;
-    });
-    if (now.length !== rows.childElementCount || now.some((row, at) => row !== rows.children[at])) {
-      fill(rows, now);
-    }
+    shownLeases = new Map(living.map(lease => [lease.ID, lease]));
+    updateTable(list, living.map(lease => drawLease(lease, drawKeys(lease, found ? ownKeysMax : keysMax, text))));
   }
 
-  function drawLease(id) {
-    return tableRow(headings, [
-      [make('span', { class: 'mono' }, hex(id)), ' ', copyButton(`Copy the lease ID ${hex(id)}`, () => hex(id))], '', '',
-      ...mayWrite() ? [menu(`Change lease ${hex(id)}`, [['Renew …', () => renew(id).then(read)], ['Revoke …', () => revoke(id).then(read)]])] : [],
-    ], { id: `lease-${id}` });
+  function drawLease(lease, keys) {
+    const { ID: id, TTL = 0, grantedTTL = 0 } = lease;
+    const item = (text, propose) => [text, () => propose(id).then(read).catch(fail)];
+    return {
+      id,
+      cells: [
+        [make('span', { class: 'mono' }, hex(id)), ' ', copyButton(`Copy the lease ID ${hex(id)}`, () => hex(id))],
+        isEndless(lease) ? 'never expires' : `${showSeconds(TTL)} of ${showSeconds(grantedTTL)}`,
+        keys,
+        menu(`Change lease ${hex(id)}`, [item('Renew …', renew), item('Revoke …', revoke)]),
+      ],
+    };
   }
 
   function grant() {
@@ -180,6 +177,7 @@ export async function show(element, parameters, signal) {
       async act() {
         const lease = await call('/v3/lease/grant', { TTL: seconds.value });
         granted.set(lease.ID, user());
+        order = new Set([lease.ID, ...order]);
         return lease;
       },
       done: ({ ID }) => `Lease ${hex(ID)} granted.`,
@@ -195,7 +193,8 @@ export async function show(element, parameters, signal) {
         // This is a stream, so a failure can also have the HTTP status 200.
         const { result, error } = await call('/v3/lease/keepalive', { ID: id });
         if (!(Number(result?.TTL) > 0)) {
-          throw new Error(error?.message ?? 'This lease has already ended, so it cannot be renewed.');
+          throw error ? new ApiError(error.code ?? error.grpc_code, error.message)
+            : new Error('This lease has already ended, so it cannot be renewed.');
         }
       },
       done: 'Lease renewed.',
@@ -203,8 +202,8 @@ export async function show(element, parameters, signal) {
     }, signal);
   }
 
-  async function revoke(id) {
-    let lease = await readLease(id);
+  function revoke(id) {
+    let lease = shownLeases.get(id);
     const keys = make('div', {
       class: 'lease-keys', tabindex: 0, role: 'region', 'aria-label': 'Keys of the lease',
     });
@@ -242,13 +241,16 @@ function idsOf(text) {
   return digits ? [sign + BigInt(`0x${digits}`)] : [];
 }
 
-function drawKeys({ ID: id, keys = [], hasHiddenKeys }, max) {
+/** Lists the keys that contain the text of the filter first. */
+function drawKeys({ ID: id, keys = [], hasHiddenKeys }, max, text = '') {
   if (hasHiddenKeys) {
     return make('span', { class: 'muted' }, 'It has keys that you may not read.');
   }
 
   const rest = `and ${(keys.length - max).toLocaleString('en')} more`;
-  const links = keys.map(key => atob(key)).sort().slice(0, max).map(key => make('div', null,
+  const { true: matches = [], false: others = [] } =
+    Object.groupBy(keys.map(key => atob(key)).sort(), key => (utf8(key) ?? key).toLowerCase().includes(text.toLowerCase()));
+  const links = [...matches, ...others].slice(0, max).map(key => make('div', null,
     make('a', { href: `#/keys?${new URLSearchParams([toParameter('key', key)])}` }, labelled(key))));
   if (keys.length <= max) {
     return links;

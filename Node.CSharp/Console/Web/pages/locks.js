@@ -6,9 +6,9 @@ import { fromParameter, fromText, interval, label, labelled, toParameter, utf8 }
 import { ConflictError, explain, notifyFailure, proposeChange } from '../change.js';
 import { byName } from '../cluster.js';
 import { hex, releaseLines } from '../commands.js';
-import { emptyState, fill, make, setText, showSeconds, table, updateTable } from '../dom.js';
+import { emptyState, fill, isEndless, make, setText, showSeconds, table, updateTable } from '../dom.js';
 import { poll } from '../live.js';
-import { waitForRights } from '../rights.js';
+import { followRights, waitForRights } from '../rights.js';
 
 export const title = 'Locks';
 
@@ -47,10 +47,15 @@ export async function show(element, parameters, signal) {
   fill(element, make('div', { class: 'find' }, make('label', { for: 'prefix' }, 'Names that begin with'), search), said, found, empty);
   await read();
   waitForRights(signal).then(loaded => {
-    rights = loaded;
-    draw();
+    useRights(loaded);
+    followRights(loaded, useRights, signal);
   }, error => notifyFailure(error, signal));
   await poll(read, refreshMs, signal, fail);
+
+  function useRights(loaded) {
+    rights = loaded;
+    draw();
+  }
 
   function fail(error) {
     if (!signal.aborted) {
@@ -92,8 +97,7 @@ export async function show(element, parameters, signal) {
     [...times.keys()].forEach(lease => leases.has(lease) || times.delete(lease));
     try {
       for (const lease of leases) {
-        const { TTL = 0 } = await call('/v3/lease/timetolive', { ID: lease }, signal);
-        times.set(lease, Number(TTL) < 0 ? 'ended' : showSeconds(TTL));
+        times.set(lease, showExpiry(await call('/v3/lease/timetolive', { ID: lease }, signal)));
       }
     } catch {
       leases.forEach(lease => times.set(lease, null));
@@ -176,6 +180,14 @@ export async function show(element, parameters, signal) {
       isDangerous: true,
     }, signal);
   }
+}
+
+function showExpiry(lease) {
+  if (Number(lease.TTL) < 0) {
+    return 'ended';
+  }
+
+  return isEndless(lease) ? 'never expires' : showSeconds(lease.TTL ?? 0);
 }
 
 function queueTable(caption, clientHeadings) {

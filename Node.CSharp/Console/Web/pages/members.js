@@ -3,13 +3,13 @@
 import { call, mayWrite, stream } from '../api.js';
 import { fromText, toArray } from '../bytes.js';
 import { notifyFailure, proposeChange } from '../change.js';
-import { cluster, readCluster } from '../cluster.js';
+import { cluster, otherConsoles, readCluster } from '../cluster.js';
 import { kvctl, powershellText, shellWord } from '../commands.js';
 import { copyButton, fill, make, menu, setText, showBytes, table, updateTable } from '../dom.js';
 import { statusCells, statusHeadings } from '../health.js';
 import { showStartFlags } from '../memberflags.js';
-import { changeMember, previewRemoval } from '../quorum.js';
-import { waitForRights } from '../rights.js';
+import { changeMember, findVoterProblem, previewRemoval } from '../quorum.js';
+import { followRights, waitForRights } from '../rights.js';
 import { save } from '../value.js';
 
 export const title = 'Members';
@@ -22,21 +22,25 @@ export async function show(element, parameters, signal) {
   let isRoot = null;
   const said = make('span', { class: 'muted' });
   const snapshot = make('button', { hidden: true, onclick: () => act(download()) }, 'Download a snapshot');
-  const head = make('div', { class: 'head' }, said, snapshot);
+  const management = make('span', { class: 'actions', hidden: true },
+    menu('More', [['Compact the history …', () => act(compact())]]),
+    make('button', { class: 'primary', onclick: () => act(add()) }, 'Add a member'));
+  const head = make('div', { class: 'head' }, said, snapshot, management);
   const list = table('Members', ['Member', ...statusHeadings, 'Leader priority', 'URLs', 'Actions'], []);
   const act = change => change.then(isDone => isDone && readCluster()).catch(error => notifyFailure(error, signal));
   fill(element, head, list);
   addEventListener('cluster', draw, { signal });
   draw();
-  ({ isRoot } = await waitForRights(signal));
-  draw();
-  if (isRoot) {
-    head.append(
-      menu('More', [['Compact the history …', () => act(compact())]]),
-      make('button', { class: 'primary', onclick: () => act(add()) }, 'Add a member'));
-  }
-
+  const rights = await waitForRights(signal);
+  useRights(rights);
+  followRights(rights, useRights, signal);
   await readCluster();
+
+  function useRights(loaded) {
+    ({ isRoot } = loaded);
+    management.hidden = !isRoot;
+    draw();
+  }
 
   function draw() {
     const { view } = cluster;
@@ -58,8 +62,8 @@ export async function show(element, parameters, signal) {
         String(member.figures?.leaderPriority ?? 'unknown'),
         [['peer', member.peerUrls], ['client', member.clientUrls]].map(([kind, urls]) =>
           urls.map(url => make('div', null, url, make('span', { class: 'muted' }, ` (${kind})`)))),
-        isRoot && menu(`Change ${member.name || member.id}`, [
-          member.isLearner && ['Promote …', () => act(promote(member))],
+        isRoot && view.votersAfterRemoving[member.id].count > 0 && menu(`Change ${member.name || member.id}`, [
+          member.isLearner && member.isConnected && ['Promote …', () => act(promote(member))],
           !member.isLearner && member.isConnected && member.id !== view.leader && ['Make leader …', () => act(lead(member))],
           ['Remove …', () => act(remove(member))],
         ]),
@@ -70,18 +74,28 @@ export async function show(element, parameters, signal) {
   function add() {
     const url = make('input', { id: 'url', type: 'url', required: true, placeholder: 'http://10.0.0.4:2380' });
     const isVoter = make('input', { type: 'checkbox' });
+    const asLearner = make('button', { type: 'button', hidden: true, onclick: () => isVoter.click() }, 'Add it as a learner instead');
     const address = () => {
       if (!url.validity.valid) {
-        throw new Error('The URL, including the port, where the other members can reach it.');
+        throw new Error('Enter the URL, including the port, where the other members can reach it.');
       }
 
       return url.value;
     };
     return proposeChange('Add a member', {
       fields: [make('label', { for: 'url' }, 'Peer URL'), url, make('label', { class: 'check' }, isVoter, 'Add it as a voting member')],
-      what: () => `This adds a member at ${address()} to the cluster. ${isVoter.checked
-        ? 'It counts towards the quorum immediately, so start it soon.'
-        : 'It does not vote or count towards the quorum until you promote it.'}`,
+      results: asLearner,
+      what() {
+        const problem = isVoter.checked && findVoterProblem();
+        asLearner.hidden = !problem;
+        if (problem) {
+          throw new Error(problem);
+        }
+
+        return `This adds a member at ${address()} to the cluster. ${isVoter.checked
+          ? 'It counts towards the quorum immediately, so start it soon.'
+          : 'It is a learner, which does not vote or count towards the quorum until you promote it.'}`;
+      },
       lines: () => ({
         kvctl: kvctl(`member add NAME --peer-urls=${shellWord(fromText(address()))}${isVoter.checked ? '' : ' --learner'}`),
         powershell: `Add-KvMember ${powershellText(fromText(address()))}${isVoter.checked ? '' : ' -Learner'}`,
@@ -90,6 +104,7 @@ export async function show(element, parameters, signal) {
         showStartFlags(await changeMember('add', { peerURLs: [url.value], isLearner: !isVoter.checked })),
       done: 'Member added.',
       button: 'Add',
+      followsCluster: true,
     }, signal);
   }
 
@@ -105,13 +120,17 @@ export async function show(element, parameters, signal) {
 
   function remove(member) {
     const { id, name } = member;
+    const others = () => otherConsoles(cluster.view).map(other => other.name).join(', ');
+    const own = () => id === cluster.view.self
+      && `${name} serves this page, so the page stops working. Continue in the console of another member: ${others()}.`;
     return proposeChange('Remove a member', {
       what: () => `This permanently removes ${name || id}. It shuts down, and its data directory cannot rejoin. ${previewRemoval(member).effect}`,
-      warning: () => previewRemoval(member).warning,
+      warning: () => [own(), previewRemoval(member).warning].filter(Boolean).join(' ') || null,
       lines: () => ({ kvctl: kvctl(`member remove ${id}`), powershell: `Remove-KvMember -Id ${decimal(id)}` }),
       act: () => changeMember('remove', { ID: decimal(id) }, id),
       done: 'Member removed.',
       button: 'Remove',
+      followsCluster: true,
       isDangerous: true,
     }, signal);
   }

@@ -3,9 +3,9 @@
 import { cluster, ownName, readCluster } from '../cluster.js';
 import { Chart } from '../chart.js';
 import { kvctl } from '../commands.js';
-import { copyButton, fill, make, setText, showBytes, showSeconds, table, updateTable } from '../dom.js';
+import { copyButton, fill, make, memberLink, setText, showBytes, showSeconds, table, update, updateTable } from '../dom.js';
 import { currentFigures, health, problemsOf, statusCells, statusHeadings } from '../health.js';
-import { countVoters } from '../quorum.js';
+import { showTolerance } from '../quorum.js';
 
 export const title = 'Overview';
 
@@ -49,11 +49,11 @@ export async function show(element, parameters, signal) {
   signal.addEventListener('abort', () => {
     cluster.since = since;
   }, { once: true });
-  addEventListener('cluster', update, { signal });
+  addEventListener('cluster', refresh, { signal });
   fill(element, parts.state, parts.attention, parts.tiles, parts.members, make('h2', null, 'Last 15 minutes'), parts.charts);
   await readCluster();
 
-  function update() {
+  function refresh() {
     const { view, isDead } = cluster;
     if (view === null) {
       return;
@@ -61,7 +61,7 @@ export async function show(element, parameters, signal) {
 
     drawMembers(parts.members, view);
     if (isDead) {
-      redraw(parts.state, 'silence', () => make('div', { class: 'headline card bad' }, make('strong', null, `${ownName(view)} is not responding`)));
+      update(parts.state, make('div', { class: 'headline card bad' }, make('strong', null, `${ownName(view)} is not responding`)));
       return;
     }
 
@@ -99,18 +99,18 @@ function keep(view, history) {
 
 function draw(parts, view) {
   const names = new Map(view.members.map(member => [member.id, member.name || member.id]));
-  const { count: voters, spare } = countVoters(view);
+  const { count: voters, spare } = view.voters;
   const leader = view.outage !== 'quorum' && view.leader && names.get(view.leader);
   const { text: headline, grade } = health(view);
   const story = readStory(view, names);
   const summary = leader ? `${leader} has been the leader since ${clock.format(view.leaderSince)}.` : 'Writes wait until a majority of the members elects a leader.';
-  redraw(parts.state, [headline, grade, summary, story.line, spare], () => make('div', { class: `headline card ${grade}` },
+  update(parts.state, make('div', { class: `headline card ${grade}` },
     make('strong', null, headline),
-    make('span', null, summary, ' ', voters === 1 || !leader ? '' : spare > 0 ? `The cluster can tolerate ${spare} more ${spare > 1 ? 'failures' : 'failure'}.` : 'The cluster cannot tolerate another failure.'),
+    make('span', null, summary, ' ', voters > 1 && leader && spare >= 0 ? `The cluster ${showTolerance(spare)}.` : ''),
     story.line && make('details', null, make('summary', null, leader ? story.line : 'Earlier elections'), make('ol', { class: 'story' },
       story.lines.map(line => make('li', null, make('time', null, clock.format(line.time)), ` ${line.text}`))))));
   const attention = findAttention(view, names);
-  redraw(parts.attention, attention, () => attention.map(({ text, todo, commands }) => make('div', { class: 'notice warn' },
+  update(parts.attention, attention.map(({ text, todo, commands }) => make('div', { class: 'notice warn' },
     make('div', null, make('strong', null, text), ' ', todo, commands && make('pre', null, commands.join('\n'))))));
   drawTiles(parts.tiles, view);
 }
@@ -138,7 +138,7 @@ function drawMembers(place, view) {
     return {
       id,
       cells: [
-        [url ? make('a', { href: `${url}/console/` }, name || id) : name || id, id === view.self && make('span', { class: 'muted' }, ' (this member)')],
+        [url ? memberLink(`${url}/console/`, name || id) : name || id, id === view.self && make('span', { class: 'muted' }, ' (this member)')],
         ...statusCells(view, member),
         known ? showBytes(known.memory) : '–',
         known?.diskSize > 0 ? `${showBytes(known.diskFree)} of ${showBytes(known.diskSize)}` : '–',
@@ -177,8 +177,10 @@ function findAttention(view, names) {
   for (const member of view.members) {
     const { id, isConnected, figures } = member;
     const disk = problemsOf(member).find(({ kind }) => kind === 'writes' || kind === 'disk');
-    if (!isConnected) {
-      found.push({ text: `${names.get(id)} is not responding.`, todo: 'Check that its process is running and its peer port is reachable. Its log shows why it stopped.' });
+    if (member.name === '' && !isConnected) {
+      found.push({ text: `The member ${id} has not started yet.`, todo: `Start it at ${member.peerUrls[0]}, or remove it on the Members page.` });
+    } else if (!isConnected) {
+      found.push({ text: `${names.get(id)} is not responding.`, todo: 'Check that its process is running and its peer port is reachable. If it has stopped, its log shows why.' });
     } else if (disk) {
       found.push({
         text: `${names.get(id)} reports: ${disk.detail ?? disk.reason}.`,
@@ -261,17 +263,6 @@ function pick(rows, column) {
 
     return found > 0 ? sum / found : null;
   };
-}
-
-/** Redraws an element only if its content has changed. */
-function redraw(place, shown, drawAnew) {
-  const key = JSON.stringify(shown);
-  if (place.key !== key) {
-    place.key = key;
-    const isOpen = place.querySelector('details')?.open;
-    fill(place, drawAnew());
-    place.querySelector('details')?.toggleAttribute('open', isOpen ?? false);
-  }
 }
 
 function showShort(value) {

@@ -5,7 +5,7 @@ import { after, fromText, interval, label, labelled } from '../bytes.js';
 import { Pending, notifyFailure, proposeChange } from '../change.js';
 import { byName } from '../cluster.js';
 import { kvctl, powershellPrefix, powershellText, withArguments } from '../commands.js';
-import { emptyState, fill, make, menu, showCount, table } from '../dom.js';
+import { emptyState, fill, make, menu, showCount, table, update, updateTable } from '../dom.js';
 import { poll } from '../live.js';
 
 export const title = 'Users';
@@ -21,6 +21,9 @@ const refreshMs = 3_000;
 
 /** Number of users, and of roles, shown initially. Each one needs a request. */
 const shownAtFirst = 50;
+
+/** The limit of bcrypt. */
+const passwordBytesMax = 72;
 
 /** Delay after the last typed character before filtering. */
 const typingMs = 200;
@@ -39,8 +42,16 @@ export async function show(element, parameters, signal) {
   } }, 'Show more');
   const finding = make('div', { class: 'find', hidden: true },
     make('label', { for: 'filter' }, 'Filter'), filter, counted, more);
-  const tables = make('div');
-  fill(element, finding, tables);
+  const act = change => change.then(isDone => isDone && read()).catch(error => notifyFailure(error, signal));
+  const button = (name, look, propose) => mayWrite() && make('button', { class: look, onclick: () => act(propose()) }, name);
+  const actions = mayWrite() ? ['Actions'] : [];
+  const [userList, roleList] = [table('Users', ['Name', 'Roles', ...actions], []), table('Roles', ['Name', 'Keys', ...actions], [])];
+  const [noUsers, noRoles] = [make('div', { class: 'card' }), make('div', { class: 'card' })];
+  const state = make('div');
+  const parts = make('div', { hidden: true }, state,
+    make('div', { class: 'part' }, make('h2', null, 'Users'), button('Add a user', 'primary', addUser)), userList, noUsers,
+    make('div', { class: 'part' }, make('h2', null, 'Roles'), button('Add a role', 'primary', addRole)), roleList, noRoles);
+  fill(element, finding, parts);
   await read();
   // The frame of the page already reports an outage.
   await poll(readIfChanged, refreshMs, signal, error => console.debug(error));
@@ -48,7 +59,7 @@ export async function show(element, parameters, signal) {
   async function readIfChanged() {
     const { authRevision } = await call('/v3/auth/status', {}, signal);
     if (authRevision !== revision) {
-      await readAgain();
+      await read();
     }
   }
 
@@ -76,46 +87,77 @@ export async function show(element, parameters, signal) {
     more.hidden = matches.every(names => names.length <= shownMax);
     fill(counted, `${users.length} of ${showCount(allUsers.length, 'user')}, `
       + `${roles.length} of ${showCount(allRoles.length, 'role')}`);
-    const act = change => change.then(isDone => isDone && read()).catch(error => notifyFailure(error, signal));
-    const change = (name, look, propose) => mayWrite() && make('button', { class: look, onclick: () => act(propose()) }, name);
-    fill(tables,
-      make('div', { class: settings.hasUsers ? 'notice good' : 'notice' },
-        make('span', null, settings.hasUsers ? 'Authentication is enabled. Clients sign in, and their roles decide what they can do.' : 'Authentication is disabled: anyone can read and write everything, regardless of users and roles.'),
-        settings.hasUsers ? mayWrite() && menu('More', [['Disable authentication …', () => act(enable())]]) : change('Enable authentication', '', enable)),
-      make('div', { class: 'part' }, make('h2', null, 'Users'), change('Add a user', 'primary', addUser)),
-      allUsers.length === 0 ? make('div', { class: 'card' },
-        emptyState('There are no users. Authentication requires one named root, with the role root.'))
-        : table('Users', ['Name', 'Roles', ...mayWrite() ? ['Actions'] : []], users.map((name, at) => [
+    parts.hidden = false;
+    update(state, make('div', { class: settings.hasUsers ? 'notice good' : 'notice' },
+      make('span', null, settings.hasUsers ? 'Authentication is enabled. Clients sign in, and their roles decide what they can do.' : 'Authentication is disabled: anyone can read and write everything, regardless of users and roles.'),
+      settings.hasUsers ? mayWrite() && menu('More', [['Disable authentication …', () => act(enable())]]) : button('Enable authentication', '', enable)));
+    draw(userList, noUsers, users.map((name, at) => drawUser(name, held[at].roles ?? [])), allUsers.length === 0
+      ? 'There are no users. Authentication requires one named root, with the role root.' : 'No user matches the filter.');
+    draw(roleList, noRoles, roles.map((name, at) => drawRole(name, granted[at].perm ?? [])), allRoles.length === 0
+      ? 'There are no roles. A role allows its users to read or write some keys.' : 'No role matches the filter.');
+  }
+
+  function draw(list, empty, rows, emptyText) {
+    [list.hidden, empty.hidden] = [rows.length === 0, rows.length > 0];
+    update(empty, rows.length === 0 && emptyState(emptyText));
+    updateTable(list, rows);
+  }
+
+  function drawUser(name, roles) {
+    return {
+      id: name,
+      cells: [
         labelled(fromText(name)),
-        (held[at].roles ?? []).map(role => make('span', { class: 'badge' }, labelled(fromText(role)),
-          mayWrite() && make('button', { class: 'plain', 'aria-label': `Revoke the role ${role} from ${name}`, onclick: () => act(revokeRole(name, role)) }, '×'))),
-        ...mayWrite() ? [menu(`Change the user ${name}`, [
+        roles.map(role => make('span', { class: 'badge' }, labelled(fromText(role)), mayWrite() && !(isRequired(name) && isRequired(role))
+          && make('button', { class: 'plain', 'aria-label': `Revoke the role ${role} from ${name}`, onclick: () => act(revokeRole(name, role)) }, '×'))),
+        menu(`Change the user ${name}`, [
           ['Grant a role …', () => act(grantRole(name))],
           ['New password …', () => act(changePassword(name))],
-          ['Delete …', () => act(remove('user', name))],
-        ])] : [],
-      ])),
-      make('div', { class: 'part' }, make('h2', null, 'Roles'), change('Add a role', 'primary', addRole)),
-      allRoles.length === 0 ? make('div', { class: 'card' },
-        emptyState('There are no roles. A role allows its users to read or write some keys.'))
-        : table('Roles', ['Name', 'Keys', ...mayWrite() ? ['Actions'] : []], roles.map((role, at) => [
+          !isRequired(name) && ['Delete …', () => act(remove('user', name))],
+        ]),
+      ],
+    };
+  }
+
+  function drawRole(role, permissions) {
+    return {
+      id: role,
+      cells: [
         labelled(fromText(role)),
-        role === 'root' ? make('span', { class: 'muted' }, 'all permissions') : (granted[at].perm ?? []).map(permission => make('div', null,
+        role === 'root' ? make('span', { class: 'muted' }, 'all permissions') : permissions.map(permission => make('div', null,
           `${kinds[permission.permType ?? 'READ']} `, showInterval(permission),
-          mayWrite() && make('button', { class: 'plain', 'aria-label': 'Revoke this permission', onclick: () => act(revokePermission(role, permission)) }, '×'))),
-        ...mayWrite() ? [menu(`Change the role ${role}`, [
+          mayWrite() && make('button', {
+            class: 'plain', 'aria-label': 'Revoke this permission', 'data-range': `${permission.key} ${permission.range_end}`,
+            onclick: () => act(revokePermission(role, permission)),
+          }, '×'))),
+        !isRequired(role) && menu(`Change the role ${role}`, [
           role !== 'root' && ['Allow keys …', () => act(grantPermission(role))],
           ['Delete …', () => act(remove('role', role))],
-        ])] : [],
-      ])));
+        ]),
+      ],
+    };
+  }
+
+  /** Whether the user root exists and has the role root. */
+  async function hasAdministrator() {
+    const { users = [] } = await call('/v3/auth/user/list', {}, signal);
+    const { roles = [] } = users.includes('root') ? await call('/v3/auth/user/get', { name: 'root' }, signal) : {};
+    return roles.includes('root');
   }
 
   async function enable() {
     const isOn = settings.hasUsers;
+    const isPossible = isOn || await hasAdministrator();
     const isDone = await proposeChange(isOn ? 'Disable authentication' : 'Enable authentication', {
-      what: () => isOn
-        ? 'Anyone who can reach a member will be able to read and write everything. Users and roles are kept.'
-        : 'Every client must sign in from now on, including you. This requires a user named root with the role root.',
+      what() {
+        if (!isPossible) {
+          throw new Error('Add the user root and grant it the role root first.');
+        }
+
+        return isOn
+          ? 'Anyone who can reach a member will be able to read and write everything. Users and roles are kept.'
+          : 'Every client must sign in from now on, including you.';
+      },
       lines: () => ({ kvctl: kvctl(`auth ${isOn ? 'disable' : 'enable'}`), powershell: `${isOn ? 'Disable' : 'Enable'}-KvAuthentication` }),
       act: () => call(`/v3/auth/${isOn ? 'disable' : 'enable'}`),
       done: isOn ? 'Authentication is disabled. Anyone can read and write everything.' : 'Authentication is enabled. All clients must sign in.',
@@ -136,10 +178,10 @@ export async function show(element, parameters, signal) {
       fields: [make('label', { for: 'name' }, 'Name'), name, password.elements],
       what() {
         password.read();
-        return `This adds the user ${label(named(name))}, who has no permissions until you grant a role.`;
+        return `This adds the user ${label(newName(name))}, who has no permissions until you grant a role.`;
       },
       // Omit the password, which must not appear in the shell history. Both commands prompt for it.
-      lines: () => ({ kvctl: withArguments('user add', [named(name)]), powershell: `New-KvUser ${powershellText(named(name))} (Read-Host 'New password' -AsSecureString)` }),
+      lines: () => ({ kvctl: withArguments('user add', [newName(name)]), powershell: `New-KvUser ${powershellText(newName(name))} (Read-Host 'New password' -AsSecureString)` }),
       act: () => call('/v3/auth/user/add', { name: name.value, password: password.read() }),
       done: 'User added.',
       button: 'Add',
@@ -220,8 +262,8 @@ export async function show(element, parameters, signal) {
     const name = textField('name');
     return proposeChange('Add a role', {
       fields: [make('label', { for: 'name' }, 'Name'), name],
-      what: () => `This adds the role ${label(named(name))}, which has no permissions until you grant some.`,
-      lines: () => ({ kvctl: withArguments('role add', [named(name)]), powershell: `New-KvRole ${powershellText(named(name))}` }),
+      what: () => `This adds the role ${label(newName(name))}, which has no permissions until you grant some.`,
+      lines: () => ({ kvctl: withArguments('role add', [newName(name)]), powershell: `New-KvRole ${powershellText(newName(name))}` }),
       act: () => call('/v3/auth/role/add', { name: name.value }),
       done: 'Role added.',
       button: 'Add',
@@ -308,6 +350,20 @@ export async function show(element, parameters, signal) {
   }
 }
 
+/** The cluster keeps the user root and the role root while authentication is enabled. */
+function isRequired(name) {
+  return settings.hasUsers && name === 'root';
+}
+
+/** Returns the name for a new user or role. With a space at an end, it would look like another name. */
+function newName(field) {
+  if (field.value !== field.value.trim()) {
+    throw new Error('A name cannot begin or end with a space. Remove the space.');
+  }
+
+  return named(field, 'Enter a name.');
+}
+
 function textField(id) {
   return make('input', { id, required: true, autocapitalize: 'none', spellcheck: 'false' });
 }
@@ -326,13 +382,17 @@ function passwordFields(name) {
         throw new Pending('Type the same password twice.');
       }
 
+      if (fromText(first.value).length > passwordBytesMax) {
+        throw new Error(`A password can have at most ${passwordBytesMax} bytes. Choose a shorter one.`);
+      }
+
       return first.value;
     },
   };
 }
 
 /** Returns the value of a required field, or throws an error. */
-function named(field, hint = 'Enter a name.') {
+function named(field, hint) {
   if (field.value === '') {
     throw new Error(hint);
   }

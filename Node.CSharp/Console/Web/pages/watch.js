@@ -6,7 +6,7 @@ import { explain } from '../change.js';
 import { readChanges } from '../changelog.js';
 import { fill, make, setText, showBytes, table, tableRow } from '../dom.js';
 import { follow } from '../live.js';
-import { loadRights } from '../rights.js';
+import { followRights, loadRights } from '../rights.js';
 import { isSecret } from '../value.js';
 
 export const title = 'Watch';
@@ -20,54 +20,97 @@ const shownMax = 500;
 const valueMax = 120;
 
 /**
- * The last list outlives the page, so that it continues after Back or a new sign-in: { user, prefix, rows,
- * revision }. The revision is the last one that was read; null before the first read.
+ * The last list outlives the page, so that it continues after another page or a new sign-in: { user, prefix, rows,
+ * revision, ranges, isStopped }. The revision is the last one that was read; null before the first read.
  */
 let kept = null;
 
 export async function show(element, parameters, signal) {
-  const rights = await loadRights(signal);
-  let prefix = fromParameter(parameters, 'prefix') ?? '';
+  let rights = await loadRights(signal);
+  if (kept?.user !== user()) {
+    kept = null;
+  }
+
+  let prefix = fromParameter(parameters, 'prefix') ?? kept?.prefix ?? '';
   let watching = new AbortController();
   const search = make('input', {
-    type: 'search', id: 'prefix', value: utf8(prefix) ?? '', autocapitalize: 'none', spellcheck: 'false', onchange: () => {
-      prefix = fromText(search.value);
-      history.replaceState(null, '', `#/watch?${new URLSearchParams(prefix === '' ? [] : [toParameter('prefix', prefix)])}`);
-      start();
-    },
+    type: 'search', id: 'prefix', value: utf8(prefix) ?? '', autocapitalize: 'none', spellcheck: 'false',
+    // A click on Resume also ends the typing, and must still find the list stopped.
+    onchange: () => choose(!watching.signal.aborted),
+    onkeydown: event => event.key === 'Enter' && watching.signal.aborted && choose(true),
   });
-  const stop = make('button', { onclick: () => stop.textContent === 'Stop' ? end() : start() });
+  const stop = make('button', { onclick: () => watching.signal.aborted ? start() : pause() });
   const said = make('p', { class: 'muted', role: 'status' });
   const list = table('Events', headings, []);
   fill(element, make('div', { class: 'find' }, make('label', { for: 'prefix' }, 'Keys that begin with'), search, stop), said, list);
-  start();
+  showAddress();
+  if (kept?.isStopped && kept.prefix === prefix) {
+    showList();
+    pause();
+  } else {
+    start();
+  }
 
-  function end() {
+  followRights(rights, loaded => {
+    rights = loaded;
+    if (!kept.isStopped) {
+      start();
+    }
+  }, signal);
+
+  function choose(starts) {
+    prefix = fromText(search.value);
+    showAddress();
+    if (starts) {
+      start();
+    }
+  }
+
+  function showAddress() {
+    history.replaceState(null, '', prefix === '' ? '#/watch' : `#/watch?${new URLSearchParams([toParameter('prefix', prefix)])}`);
+  }
+
+  function showList() {
+    if (!list.contains(kept.rows)) {
+      list.querySelector('tbody').replaceWith(kept.rows);
+    }
+
+    list.hidden = kept.rows.childElementCount === 0;
+  }
+
+  function pause() {
+    kept.isStopped = true;
+    end('Stopped.');
+  }
+
+  function end(reason) {
     watching.abort();
-    fill(stop, 'Resume');
-    fill(said, 'Stopped.');
+    setText(stop, 'Resume');
+    fill(said, reason);
   }
 
   async function start() {
     watching.abort();
     watching = new AbortController();
     const ended = AbortSignal.any([signal, watching.signal]);
-    fill(stop, 'Stop');
+    setText(stop, 'Stop');
     fill(said, 'Connecting …');
-    if (kept?.user !== user() || kept.prefix !== prefix) {
-      kept = { user: user(), prefix, rows: make('tbody'), revision: null };
+    const ranges = rights.readable(prefix);
+    if (kept?.prefix !== prefix) {
+      // A stopped list resumes where it has stopped, also with another prefix.
+      kept = { user: user(), prefix, rows: make('tbody'), revision: kept?.isStopped ? kept.revision : null };
+    } else if (kept.revision !== null && kept.ranges !== JSON.stringify(ranges)) {
+      kept.rows.prepend(drawMark('Your permissions have changed. Earlier changes of keys that you could not read may be missing.'));
     }
 
-    const [log, ranges] = [kept, rights.readable(prefix)];
-    list.querySelector('tbody').replaceWith(log.rows);
-    list.hidden = log.rows.childElementCount === 0;
+    const log = Object.assign(kept, { ranges: JSON.stringify(ranges), isStopped: false });
+    showList();
     try {
       await follow(ranges, first => read(log, ranges, first, ended), ended,
         () => fill(said, 'The connection was lost. The list continues once the node responds.'));
     } catch (error) {
       if (!ended.aborted) {
-        end();
-        fill(said, explain(error));
+        end(explain(error));
       }
     }
   }
@@ -84,8 +127,7 @@ export async function show(element, parameters, signal) {
 
     const gap = describeGap(log.revision, revision, cut, compacted >= (first || from) ? compacted : 0);
     if (gap !== null) {
-      const mark = make('tr', null, make('td', { colspan: headings.length, class: 'muted' }, gap));
-      log.rows.insertBefore(mark, log.rows.children[changes.length] ?? null);
+      log.rows.insertBefore(drawMark(gap), log.rows.children[changes.length] ?? null);
     }
 
     list.hidden = log.rows.childElementCount === 0;
@@ -107,6 +149,10 @@ function describeGap(previous, revision, cut, compacted) {
   }
 
   return revision < previous ? `The cluster went back from revision ${previous} to ${revision}.` : null;
+}
+
+function drawMark(text) {
+  return make('tr', null, make('td', { colspan: headings.length, class: 'muted' }, text));
 }
 
 function drawEvent(row) {

@@ -153,6 +153,7 @@ internal static class CommandTable
             at => new { Action = "Rename", Key = InApp(at), Target = InCopy(at), IsFolder = true },
             MoveFolder),
         Console(at => new { Action = "Restore", Key = InApp(at), Revision = at.Past }, Restore),
+        Console(at => new { Action = "Undo", Key = InApp(at), Revision = at.Deployed }, Undo),
         Console(at => new { Action = "Import", Rows = ImportedRows(at) }, Import),
     ];
 
