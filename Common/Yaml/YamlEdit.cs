@@ -3,7 +3,7 @@ using System.Collections.Generic;
 using System.Linq;
 using System.Text.RegularExpressions;
 
-namespace Kv.Yaml;
+namespace Kv.Common.Yaml;
 
 /// <summary>Changes single top-level keys of a file of settings, so that the operator's own lines and
 /// comments stay.</summary>

@@ -10,6 +10,7 @@ using Kv.Node.Api.Grpc;
 using Kv.Node.Api.Http;
 using Kv.Node.Api.Json;
 using Kv.Node.Api.Responses;
+using Kv.Node.Console.Changes;
 using Kv.Node.Engine.Clocks;
 using Kv.Node.Engine.Replication;
 using Kv.Node.Platform;
@@ -49,12 +50,22 @@ internal sealed class KeyQueries(
     /// <summary>Maximum number of revisions in a request for their times.</summary>
     private const int TimesMax = 1_000;
 
+    /// <summary>For a caller whose permission to read the selected keys is already checked.</summary>
+    public FolderHistory HistoryOf(Func<ReadOnlyMemory<byte>, bool> isSelected) =>
+        new(store, revisions, isSelected);
+
     /// <returns>Null if the path is unknown.</returns>
     public Task? TryServe(HttpContext context, string path) => path switch
     {
         "api/folder" => ServeAsync(context, KeyQueriesJson.Default.FolderQuery, Folder, KeyQueriesJson.Default.FolderAnswer),
         "api/search" => ServeAsync(context, KeyQueriesJson.Default.SearchQuery, SearchAsync, KeyQueriesJson.Default.FolderAnswer),
         "api/changes" => ServeAsync(context, KeyQueriesJson.Default.ChangesQuery, Changes, KeyQueriesJson.Default.ChangesAnswer),
+        "api/history" => ServeAsync(
+            context, KeyQueriesJson.Default.HistoryQuery, HistoryAsync,
+            KeyQueriesJson.Default.HistoryAnswer),
+        "api/change" => ServeAsync(
+            context, KeyQueriesJson.Default.ChangeKeysQuery, ChangeKeysAsync,
+            KeyQueriesJson.Default.ChangeKeysAnswer),
         "api/queues" => ServeAsync(context, KeyQueriesJson.Default.QueuesQuery, QueuesAsync, KeyQueriesJson.Default.QueuesAnswer),
         "api/tasks" => ServeAsync(
             context, KeyQueriesJson.Default.TasksQuery, TasksAsync,
@@ -71,6 +82,27 @@ internal sealed class KeyQueries(
         var overview = new TaskOverview(store, caller, clock.GetUtcNow().UtcDateTime);
         // Parsing many records takes too long for a thread that serves connections.
         return await Task.Run(() => overview.FindAsync(query, token).AsTask(), token);
+    }
+
+    private ValueTask<HistoryAnswer> HistoryAsync(HistoryQuery query, Caller caller, CallToken token)
+    {
+        var limited = query with { Limit = Math.Clamp(query.Limit, 1, ChangesMax) };
+        return ReadHistoryAsync(query, caller, history => history.ListAsync(limited, token), token);
+    }
+
+    private ValueTask<ChangeKeysAnswer> ChangeKeysAsync(
+        ChangeKeysQuery query, Caller caller, CallToken token) =>
+        ReadHistoryAsync(query, caller, history => history.ReadKeysAsync(query, token), token);
+
+    private async ValueTask<T> ReadHistoryAsync<T>(
+        KeyQuery query, Caller caller, Func<FolderHistory, Task<T>> read, CallToken token)
+    {
+        var readable = Readable(store.State, caller, query);
+        using var memory = await loader.BeginStreamAsync(ResponseLoader.ScanBytes, recipient: null, token);
+        var history = HistoryOf(key =>
+            Array.Exists(readable, part => IsWithin(key.Span, part.Key.Span, part.RangeEnd.Span)));
+        // Counting a large change takes too long for a thread that serves connections.
+        return await Task.Run(() => read(history), token);
     }
 
     private FolderAnswer Folder(FolderQuery query, Caller caller)

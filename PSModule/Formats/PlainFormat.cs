@@ -6,8 +6,8 @@ using System.Collections.Generic;
 using System.IO;
 using System.Linq;
 using System.Text;
+using Kv.Common.Yaml;
 using Kv.PowerShell.Local;
-using Kv.Yaml;
 
 namespace Kv.Formats;
 
