@@ -1,5 +1,6 @@
 # The module's manifest. It has exact export lists and no expressions, so that PowerShell can load the module on
 # demand and tools can parse the file. It has no RootModule, because Kv.Startup.psm1 chooses among the copies of Kv.dll.
+# It has no FileList, because PowerShell would resolve each of those paths at every import.
 @{
     ModuleVersion          = '{Version}'
     GUID                   = '5d0e6a7c-3b52-4c0e-9a55-1f6f0a2c7b41'
@@ -13,7 +14,7 @@
     RequiredAssemblies     = @('Kv.Startup.dll')
     FormatsToProcess       = @('Kv.Format.ps1xml')
     TypesToProcess         = @('Kv.Types.ps1xml')
-    NestedModules          = @('./Kv.Startup.psm1', './Kv.Extension')
+    NestedModules          = @('./Kv.Startup.psm1', './Kv.Extension/Kv.Extension.psm1')
     FunctionsToExport      = @()
     VariablesToExport      = @()
     AliasesToExport        = @('kvctl', 'etcdctl')
@@ -126,41 +127,6 @@
         'Wait-KvKey'
         'Watch-KvElection'
         'Watch-KvKey'
-    )
-    FileList               = @(
-        'Kv.psd1'
-        'Cronos.dll'
-        'Kv.dll'
-        'Kv.Formats.dll'
-        'Kv.Startup.dll'
-        'Newtonsoft.Json.dll'
-        'Sylvan.Data.Csv.dll'
-        'TimeZoneConverter.dll'
-        'Tomlyn.dll'
-        'YamlDotNet.dll'
-        'THIRD-PARTY-NOTICES.txt'
-        'Kv.Format.ps1xml'
-        'Kv.Types.ps1xml'
-        'Kv.Extension/Kv.Extension.psd1'
-        'Kv.Extension/Kv.Extension.psm1'
-        'Kv.Extension/Vault.psm1'
-        'Kv.Startup.psm1'
-        'service/install-service.ps1'
-        'service/install-service.sh'
-        'service/kvnode.service'
-        'service/user-data'
-        'service/machine.ps1'
-        'en-US/Kv.dll-Help.xml'
-        'en-US/about_Kv.help.txt'
-        'en-US/about_Kv_Cluster.help.txt'
-        'en-US/about_Kv_Connections.help.txt'
-        'en-US/about_Kv_Demo.help.txt'
-        'en-US/about_Kv_Drive.help.txt'
-        'en-US/about_Kv_Errors.help.txt'
-        'en-US/about_Kv_Leases.help.txt'
-        'en-US/about_Kv_Migrating_From_etcdctl.help.txt'
-        'en-US/about_Kv_Secrets.help.txt'
-        'en-US/about_Kv_Transactions.help.txt'
     )
     PrivateData            = @{
         PSData = @{

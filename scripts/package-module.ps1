@@ -1,7 +1,7 @@
 #!/usr/bin/env pwsh
 # Creates the PowerShell module's package in the format of the PowerShell Gallery, including platform-independent kvnode and kvctl:
 # artifacts/packages/Kv.VERSION.nupkg.
-#   package-module.ps1 [-Install]      -Install also installs it for the current user
+#   package-module.ps1 [-Install]      -Install also installs it for the current user, and precompiles it only for this system
 #Requires -Version 7.4
 param([switch] $Install)
 $ErrorActionPreference = 'Stop'
@@ -12,6 +12,7 @@ $module = "$root/artifacts/package/Kv"
 if (Test-Path $module) { Remove-Item $module -Recurse }
 $quiet = '-c', 'Release', '-v', 'quiet', '--nologo'
 dotnet publish "$root/PSModule/PSModule.csproj" @quiet -o $module
+dotnet build @quiet "-p:Module=$module" "-p:AllSystems=$(-not $Install)" "$PSScriptRoot/dev/Precompile.proj"
 dotnet publish "$root/Node.CSharp/Node.CSharp.csproj" @quiet -p:AsTool=true -p:UseAppHost=false -o "$module/kvnode"
 # kvctl.exe is for Windows, and the script kvctl for other systems.
 dotnet publish "$root/Clients/Ctl.CSharp/Ctl.CSharp.csproj" @quiet -p:AsTool=true -r win-x64 -o "$module/kvnode"

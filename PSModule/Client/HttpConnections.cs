@@ -16,13 +16,20 @@ using Kv.Node.Net;
 
 namespace Kv.PowerShell.Client;
 
-internal sealed class HttpConnections(KvClientOptions options) : IDisposable
+/// <param name="sockets">Supplies the sockets if all requests go directly to one endpoint.</param>
+internal sealed class HttpConnections(KvClientOptions options, SpareSockets? sockets = null) : IDisposable
 {
+    /// <summary>Null in Windows PowerShell.</summary>
+    private static readonly Type? SocketsHandler =
+        typeof(HttpClient).Assembly.GetType("System.Net.Http.SocketsHttpHandler");
+
     /// <summary>The number of running requests of each client. Disposing a client would cancel them.</summary>
     private readonly Dictionary<HttpPool, int> _requests = [];
     private HttpPool? _current;
     private X509Certificate2? _certificate;
     private bool _isDisposed;
+
+    public SpareSockets? Sockets => sockets;
 
     public async Task<T> UseAsync<T>(Func<HttpPool, Task<T>> send)
     {
@@ -106,13 +113,11 @@ internal sealed class HttpConnections(KvClientOptions options) : IDisposable
 
     private HttpPool Create(bool sendsTickets)
     {
-        var handler =
-            (options.ClientIdentity is { Issuers.Count: > 0 } chain ? CreateHandlerWithChain(chain) : null)
-            ?? CreateHandler();
+        var handler = CreateSocketsHandler() ?? CreateHandler();
         Set(handler, nameof(HttpClientHandler.AllowAutoRedirect), false);
         Set(handler, nameof(HttpClientHandler.UseCookies), false);
         Set(handler, nameof(HttpClientHandler.UseProxy), options.Proxy is not null);
-        var proxy = ProxyOf(options.Proxy);
+        var proxy = options.Proxy is null ? null : ProxyOf(options.Proxy);
         Set(handler, nameof(HttpClientHandler.Proxy), proxy);
         // Each watch and each wait for a lock has a connection, so any limit would block the other requests.
         Set(handler, nameof(HttpClientHandler.MaxConnectionsPerServer), int.MaxValue);
@@ -132,9 +137,9 @@ internal sealed class HttpConnections(KvClientOptions options) : IDisposable
     }
 
     /// <summary>Keeps the password out of the URL, which the errors of .NET quote.</summary>
-    private static WebProxy? ProxyOf(Uri? url) =>
-        EnvironmentProxy.Parse(url?.OriginalString ?? "") is { } proxy
-        ? new(proxy.Url) { Credentials = proxy.Login }
+    private static IWebProxy? ProxyOf(Uri url) =>
+        EnvironmentProxy.Parse(url.OriginalString) is { } proxy
+        ? new WebProxy(proxy.Url) { Credentials = proxy.Login }
         : null;
 
     private HttpClientHandler CreateHandler()
@@ -154,24 +159,38 @@ internal sealed class HttpConnections(KvClientOptions options) : IDisposable
         return handler;
     }
 
-    /// <summary>Sending intermediate authorities needs types that .NET Standard lacks. Returns null before PowerShell 7.4, which sends
-    /// only those in the system's store.</summary>
-    private HttpMessageHandler? CreateHandlerWithChain(ClientIdentity own)
+    /// <summary>Only this handler accepts an open socket, and sends intermediate authorities. Before
+    /// PowerShell 7.4, it sends only those in the system's store. Returns null for a client certificate
+    /// without them, because the other handler checks whether the certificate is meant for clients.</summary>
+    private HttpMessageHandler? CreateSocketsHandler()
     {
-        if (typeof(SslStream).Assembly.GetType("System.Net.Security.SslClientAuthenticationOptions")?.GetProperty("ClientCertificateContext") is not { } context)
+        var context = typeof(SslStream).Assembly.GetType("System.Net.Security.SslClientAuthenticationOptions")
+            ?.GetProperty("ClientCertificateContext");
+        var own = options.ClientIdentity;
+        var sendsChain = own is { Issuers.Count: > 0 } && context is not null;
+        if (SocketsHandler is null || (own is not null && !sendsChain))
         {
             return null;
         }
 
-        var handler = (HttpMessageHandler)Activator.CreateInstance(typeof(HttpClient).Assembly.GetType("System.Net.Http.SocketsHttpHandler"));
+        var handler = (HttpMessageHandler)Activator.CreateInstance(SocketsHandler);
         var (tls, trust) = (Get(handler, "SslOptions"), ServerTrust.For(options));
-        var create = context.PropertyType.GetMethod("Create", [typeof(X509Certificate2), typeof(X509Certificate2Collection), typeof(bool)]);
-        context.SetValue(tls, create.Invoke(null, [own.Certificate, own.Issuers, true]));
+        if (sendsChain)
+        {
+            var create = context!.PropertyType.GetMethod(
+                "Create", [typeof(X509Certificate2), typeof(X509Certificate2Collection), typeof(bool)]);
+            context.SetValue(tls, create.Invoke(null, [own!.Certificate, own.Issuers, true]));
+        }
+
         Set(tls, "EnabledSslProtocols", options.SslProtocols);
         Set(tls, nameof(RemoteCertificateValidationCallback), new RemoteCertificateValidationCallback(
-            (stream, certificate, chain, errors) => trust((string)Get(stream, "TargetHostName"), certificate as X509Certificate2, chain, errors)));
+            (stream, certificate, chain, errors) =>
+                trust(HostOf(stream), certificate as X509Certificate2, chain, errors)));
+        sockets?.Supply(handler);
         return handler;
     }
+
+    private string HostOf(object stream) => sockets?.Endpoint.Host ?? (string)Get(stream, "TargetHostName");
 }
 
 /// <summary>Connections that have the same client certificate.</summary>

@@ -15,8 +15,11 @@ internal sealed class HttpMember(KvClientOptions options, KvEndpoint endpoint, I
     public const string WatchPath = "/v3/watch";
 
     private const int CopyBytes = 64 * 1024;
+    private const int DecodeBytes = 4 * 1024;
+    private const int PresizedBytesMax = 16 * 1024 * 1024;
 
-    private readonly HttpConnections _connections = new(options);
+    private readonly HttpConnections _connections =
+        new(options, options.Proxy is null ? new(endpoint.Uri) : null);
     private volatile Stopwatch? _sinceData;
     private volatile bool _isReachable;
 
@@ -117,7 +120,8 @@ internal sealed class HttpMember(KvClientOptions options, KvEndpoint endpoint, I
         }
 
         var body = request is null ? null : GatewayJson.Write(request);
-        var (elapsed, notes) = (Stopwatch.StartNew(), attempt.Observer as KvCall);
+        var elapsed = Stopwatch.StartNew();
+        var notes = attempt.Observer is KvCall { NotesRequests: true } call ? call : null;
         notes?.NoteRequest(path, body, isConfidential: request is IConfidential);
         var result = await GuardAsync(path, attempt, async (shared, limit) =>
         {
@@ -166,12 +170,9 @@ internal sealed class HttpMember(KvClientOptions options, KvEndpoint endpoint, I
         var (elapsed, isConnected) = (Stopwatch.StartNew(), false);
         try
         {
-            if (!_isReachable && options.Proxy is null)
-            {
-                await TransportError.ConnectAsync(endpoint.Uri, runtime, options.ConnectTimeout, limit.Token)
-                    .ConfigureAwait(false);
-            }
-
+            using var offer = !_isReachable && _connections.Sockets is { } sockets
+                ? await sockets.OfferAsync(runtime, options.ConnectTimeout, limit.Token).ConfigureAwait(false)
+                : null;
             _isReachable = isConnected = true;
             var result = await _connections.UseAsync(pool => act(pool, limit.Token)).ConfigureAwait(false);
             endpoint.HasResponded = true;
@@ -212,12 +213,12 @@ internal sealed class HttpMember(KvClientOptions options, KvEndpoint endpoint, I
     /// <exception cref="SlowResponseException">The time ran out in the middle of a large one.</exception>
     private async Task<StreamReader> ReadAsync(HttpResponseMessage response, CancellationToken limit)
     {
-        var whole = new MemoryStream();
+        var length = (int)Math.Min(response.Content.Headers.ContentLength ?? DecodeBytes, PresizedBytesMax);
+        var whole = new MemoryStream(length);
         // In Windows PowerShell, a read ignores the token.
         using var closing = limit.Register(response.Dispose);
         try
         {
-            var length = response.Content.Headers.ContentLength ?? CopyBytes;
             var buffer = new byte[Math.Max(1, Math.Min(length, CopyBytes))];
             using var content = await response.Content.ReadAsStreamAsync().ConfigureAwait(false);
             while (await content.ReadAsync(buffer, 0, buffer.Length, limit).ConfigureAwait(false)
@@ -235,7 +236,7 @@ internal sealed class HttpMember(KvClientOptions options, KvEndpoint endpoint, I
         }
 
         whole.Position = 0;
-        return new StreamReader(whole, Encoding.UTF8);
+        return new StreamReader(whole, Encoding.UTF8, true, (int)Math.Min(whole.Length + 1, DecodeBytes));
     }
 
     /// <summary>Returns when the headers have arrived.</summary>

@@ -11,12 +11,12 @@ namespace Kv.PowerShell.Client;
 internal sealed class KeyRange(byte[] start, byte[]? end, WildcardPattern? filter, string description)
 {
     private static readonly byte[] Zero = [0];
+    private static readonly char[] PatternCharacters = ['*', '?', '`'];
 
     /// <summary>One character of a pattern with the backtick that escapes it, a range such as [0-9], or
     /// brackets that can be a set as well as a part of a name, such as [ab]. Nobody writes a set of one
     /// character, and brackets with a colon enclose an IPv6 address.</summary>
-    private static readonly Regex PatternPart = new(
-        @"`[*?\[\]`]|\[(\w-\w)+\]|\[(?<ambiguous>[^\[\]`*?:]{2,})\]|.", RegexOptions.Singleline);
+    private const string PatternPart = @"`[*?\[\]`]|\[(\w-\w)+\]|\[(?<ambiguous>[^\[\]`*?:]{2,})\]|.";
 
     public byte[] Start => start;
 
@@ -27,7 +27,7 @@ internal sealed class KeyRange(byte[] start, byte[]? end, WildcardPattern? filte
     public WildcardPattern? Filter => filter;
 
     /// <summary>For prompts and messages, for example "prefix 'job/'".</summary>
-    public string Description { get; } = Printable.Line(description);
+    public string Description => Printable.Line(description);
 
     /// <summary>A user's prefix that ends in a letter or a digit, such as app. The user probably means the
     /// folder app/, but the range also contains app-billing/. Null for other ranges.</summary>
@@ -107,7 +107,12 @@ internal sealed class KeyRange(byte[] start, byte[]? end, WildcardPattern? filte
     /// <exception cref="KvValueException">The brackets of a pattern have two meanings.</exception>
     public static KeyRange Pattern(string pattern)
     {
-        var matches = PatternPart.Matches(pattern).Cast<Match>().ToList();
+        if (pattern.IndexOfAny(PatternCharacters) < 0)
+        {
+            return Single(pattern);
+        }
+
+        var matches = Regex.Matches(pattern, PatternPart, RegexOptions.Singleline).Cast<Match>().ToList();
         string[] parts = [.. matches.Select(static part => part.Value)];
         if (!parts.Any(static part => part is "*" or "?"))
         {

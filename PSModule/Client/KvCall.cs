@@ -23,6 +23,9 @@ internal sealed class KvCall(TimeSpan timeout, CancellationToken stop, Action<Kv
 
     public CancellationToken Stop => stop;
 
+    /// <summary>False if nobody would see the verbose and debug messages about each request.</summary>
+    public bool NotesRequests { get; init; } = true;
+
     /// <summary>The comment for the revisions that this call writes.</summary>
     public string? Comment { get; init; }
 
@@ -42,7 +45,7 @@ internal sealed class KvCall(TimeSpan timeout, CancellationToken stop, Action<Kv
     };
 
     /// <summary>Returns a part of this call, with its own time limit.</summary>
-    public KvCall Within(TimeSpan limit) => new(limit, Stop, Add);
+    public KvCall Within(TimeSpan limit) => new(limit, Stop, Add) { NotesRequests = NotesRequests };
 
     public void Verbose(string text) => Add(new(KvNoteKind.Verbose, text));
 

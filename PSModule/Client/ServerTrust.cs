@@ -4,6 +4,7 @@
 using System;
 using System.Linq;
 using System.Net.Security;
+using System.Runtime.InteropServices;
 using System.Security.Authentication;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
@@ -14,6 +15,8 @@ namespace Kv.PowerShell.Client;
 internal static class ServerTrust
 {
     private const string ServerUsage = "1.3.6.1.5.5.7.3.1";
+
+    private static int _isPrepared;
 
     /// <summary>Creates the validation callback for these options. Its first argument is the host.</summary>
     /// <exception cref="CertificateRefusedException">The certificate is not trusted or not valid.</exception>
@@ -26,6 +29,21 @@ internal static class ServerTrust
                 && Refusal(host, certificate, chain, errors, options.CurrentAuthorities()) is { } refusal
                 ? throw refusal
                 : true;
+
+    /// <summary>Starts to load the system's authorities, while the caller prepares its first connection. On
+    /// Linux, the first handshake of a process reads all their files, even if it trusts none of them.</summary>
+    public static void Prepare()
+    {
+        if (RuntimeInformation.IsOSPlatform(OSPlatform.Linux) && Interlocked.Exchange(ref _isPrepared, 1) == 0)
+        {
+            _ = Task.Run(static () =>
+            {
+                using var store = new X509Store(StoreName.Root, StoreLocation.LocalMachine);
+                store.Open(OpenFlags.ReadOnly);
+                return store.Certificates.Count;
+            }).Observed();
+        }
+    }
 
     /// <summary>Returns why these authorities do not vouch for a certificate; null if they do.</summary>
     public static CertificateRefusedException? Refusal(

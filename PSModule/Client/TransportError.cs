@@ -19,16 +19,26 @@ internal static class TransportError
     /// does not support. A host that drops packets then costs a few seconds instead of the whole time limit,
     /// and a write is known not to have been sent.</summary>
     /// <exception cref="SocketException">No connection was accepted within the limit.</exception>
-    public static async Task ConnectAsync(Uri uri, IRuntime runtime, TimeSpan limit, CancellationToken stop)
+    public static async Task<TcpClient> ConnectAsync(
+        Uri uri, IRuntime runtime, TimeSpan limit, CancellationToken stop)
     {
-        using var client = NewTcpClient();
-        var connecting = client.ConnectAsync(uri.DnsSafeHost, uri.Port).Observed();
-        if (!await runtime.EndsWithinAsync(connecting, limit, stop).ConfigureAwait(false))
+        var client = NewTcpClient();
+        try
         {
-            throw new SocketException((int)SocketError.TimedOut);
-        }
+            var connecting = client.ConnectAsync(uri.DnsSafeHost, uri.Port).Observed();
+            if (!await runtime.EndsWithinAsync(connecting, limit, stop).ConfigureAwait(false))
+            {
+                throw new SocketException((int)SocketError.TimedOut);
+            }
 
-        await connecting.ConfigureAwait(false);
+            await connecting.ConfigureAwait(false);
+            return client;
+        }
+        catch
+        {
+            client.Dispose();
+            throw;
+        }
     }
 
     /// <summary>Returns the error for a request that failed after this time.</summary>

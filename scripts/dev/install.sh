@@ -16,10 +16,11 @@
 #   signing     osslsigncode 2.8 or later, OpenSSL and zip; as root or with sudo
 #   arm64       a cross compiler, and glibc 2.28 in artifacts/arm64; needs micromamba or conda
 #   wine        Wine 10, in artifacts/wine
+#   pwsh        the official build of PowerShell 7.6, in artifacts/pwsh; needs micromamba or conda
 #   pwsh72      PowerShell 7.2 with .NET 6, in artifacts/pwsh72; needs only the .NET SDK
 #   pwsh74      PowerShell 7.4 with .NET 8, in artifacts/pwsh74; needs only the .NET SDK
 set -euo pipefail
-usage=$(sed -n '3,19s/^# //p' "$0")
+usage=$(sed -n '3,21s/^# //p' "$0")
 cd "$(dirname "$0")/../.."
 
 fail() {
@@ -124,6 +125,10 @@ from_conda_forge() { # directory, packages...
 install_conda() {
   if [ -x artifacts/conda/bin/weed ] && [ -x artifacts/conda/bin/actionlint ]; then return; fi
   from_conda_forge artifacts/conda seaweedfs=4 actionlint
+}
+
+install_pwsh() {
+  [ -x artifacts/pwsh/bin/pwsh ] || from_conda_forge artifacts/pwsh powershell=7.6
 }
 
 install_image() {

@@ -25,7 +25,7 @@ internal static class GatewayJson
     public static byte[] Write(object body)
     {
         using var bytes = new MemoryStream(256);
-        using (var writer = new JsonTextWriter(new StreamWriter(bytes, Utf8, 1024, leaveOpen: true)))
+        using (var writer = new JsonTextWriter(new StreamWriter(bytes, Utf8, 256, leaveOpen: true)))
         {
             Serializer.Serialize(writer, body);
         }

@@ -12,6 +12,11 @@ internal sealed class GatewayNames : DefaultContractResolver
 
     public GatewayNames() => NamingStrategy = new CamelCaseNamingStrategy();
 
+    /// <summary>By default, the serializer compiles a method for each property. That takes longer than all
+    /// requests of a short script.</summary>
+    protected override IValueProvider CreateMemberValueProvider(MemberInfo member) =>
+        new ReflectionValueProvider(member);
+
     protected override JsonProperty CreateProperty(MemberInfo member, MemberSerialization memberSerialization)
     {
         var property = base.CreateProperty(member, memberSerialization);

@@ -56,6 +56,9 @@ public abstract class KvCommandBase : PSCmdlet, IDisposable
                 && function.MyInvocation.BoundParameters.TryGetValue("ErrorAction", out action)))
         && action is not ActionPreference.Stop;
 
+    /// <summary>False if PowerShell discards the verbose and debug messages of this command.</summary>
+    internal bool ShowsDetails => Shows("Verbose", "VerbosePreference") || Shows("Debug", "DebugPreference");
+
     /// <summary>True if the cmdlet of this class writes keys or files.</summary>
     internal static bool Writes(Type cmdlet)
     {
@@ -287,6 +290,10 @@ public abstract class KvCommandBase : PSCmdlet, IDisposable
 
         ThrowTerminatingError(error);
     }
+
+    private bool Shows(string parameter, string preference) =>
+        MyInvocation.BoundParameters.ContainsKey(parameter)
+        || GetVariableValue(preference) is not ActionPreference.SilentlyContinue;
 
     /// <summary>A terminating error ends only its statement. This reports the error as with -ErrorAction
     /// Stop, which also ends the script unless it catches the error.</summary>

@@ -19,6 +19,7 @@ public abstract class KvConnectedCommandBase : KvCommandBase
     private KvConnection? _default;
     private object? _usedFor;
     private HashSet<string> _typed = [];
+    private bool _showsDetails = true;
 
     /// <summary>The connection to use, or the name of its cluster. By default, that of the
     /// runspace.</summary>
@@ -62,6 +63,7 @@ public abstract class KvConnectedCommandBase : KvCommandBase
         base.BeginProcessing();
         _typed = [.. MyInvocation.BoundParameters.Where(p => !IsComputed(p)).Select(static p => p.Key)];
         _default = Session.Default;
+        _showsDetails = ShowsDetails;
         if (!AwaitsConnection && !FollowsInput)
         {
             Use();
@@ -214,7 +216,7 @@ public abstract class KvConnectedCommandBase : KvCommandBase
     {
         if (this is not ICommented writer)
         {
-            return new(timeout, Stop);
+            return new(timeout, Stop) { NotesRequests = _showsDetails };
         }
 
         if (!_revisions.TryGetValue(Used.Client, out var revisions))
@@ -225,6 +227,7 @@ public abstract class KvConnectedCommandBase : KvCommandBase
         revisions.IsEndless |= PipedItem is KvChange { Record: null };
         return new(timeout, Stop)
         {
+            NotesRequests = _showsDetails,
             Comment = writer.Comment,
             DefaultComment = DefaultComment,
             Command = revisions,

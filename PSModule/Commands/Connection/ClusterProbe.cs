@@ -35,8 +35,7 @@ internal sealed class ClusterProbe(ConnectKvClusterCommand command)
             command.WriteWarning(Printable.Text($"{failure.Message}; {effect}."));
         }
 
-        var call = new KvCall(client.Options.OperationTimeout, command.Stop);
-        return command.Wait(FirstContact.ChooseAsync(client.Core, contacts, call));
+        return command.Wait(FirstContact.ChooseAsync(client.Core, contacts, NewCall(client.Options)));
     }
 
     private static bool IsMismatch(KvException? failure) => failure?.ErrorId == KvErrorId.ClusterMismatch;
@@ -93,13 +92,16 @@ internal sealed class ClusterProbe(ConnectKvClusterCommand command)
         }
     }
 
+    private KvCall NewCall(KvClientOptions options) =>
+        new(options.OperationTimeout, command.Stop) { NotesRequests = command.ShowsDetails };
+
     private Contact<StatusResponse>[] AskUntilOneResponds(KvClient client)
     {
         using var progress = new ProgressBar(command, "Waiting for the cluster", 0);
         var (elapsed, options) = (Stopwatch.StartNew(), client.Options);
         for (var retry = 0; ; retry++)
         {
-            var call = new KvCall(options.OperationTimeout, command.Stop);
+            var call = NewCall(options);
             var contacts = command.Wait(FirstContact.AskAllAsync(
                 client.Core, (member, part) => client.StatusAsync(KvClient.EndpointOf(member), part), call));
             var results = contacts.Select(static one => one.Error as KvException).ToList();

@@ -27,7 +27,7 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
     private const int OutOfRange = -1;
 
     /// <summary>User name and password in a URL. They are not used, and must not appear in messages.</summary>
-    private static readonly Regex UserInfo = new("(?<=//)[^/]*@", RegexOptions.CultureInvariant);
+    private const string UserInfo = "(?<=//)[^/]*@";
 
     private readonly List<string> _given = [];
     private ClusterTarget _target = new([], null);
@@ -468,15 +468,20 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
 
     private IEnumerable<string> Wanted() =>
         _target.Endpoints.SelectMany(static t => t.Split(','))
-            .Select(static t => UserInfo.Replace(t.Trim(), string.Empty))
+            .Select(static t => t.Contains("@") ? Regex.Replace(t.Trim(), UserInfo, "") : t.Trim())
             .Where(static t => t.Length > 0).Distinct(StringComparer.OrdinalIgnoreCase);
 
     /// <param name="scheme">The scheme of the endpoints that have none.</param>
     private KvClient Open(string scheme) =>
-        Open(Wanted().DefaultIfEmpty(string.Empty).Select(text => KvEndpoint.Parse(text, scheme)));
+        Open([.. Wanted().DefaultIfEmpty(string.Empty).Select(text => KvEndpoint.Parse(text, scheme))]);
 
-    private KvClient Open(IEnumerable<KvEndpoint> endpoints)
+    private KvClient Open(KvEndpoint[] endpoints)
     {
+        if (endpoints.Any(static endpoint => endpoint.IsTls))
+        {
+            ServerTrust.Prepare();
+        }
+
         var options = Options(endpoints);
         options.Endpoints.ToList().ForEach(options.RequirePrivate);
         return new KvClient(options);
@@ -552,7 +557,7 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
             found = found.FindAll(static url => url.IsTls);
         }
 
-        var wider = Open(known.Concat(found).GroupBy(static e => e.Text).Select(static g => g.First()));
+        var wider = Open([.. known.Concat(found).GroupBy(static e => e.Text).Select(static g => g.First())]);
         client.Dispose();
         return wider;
     }

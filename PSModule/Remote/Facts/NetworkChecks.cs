@@ -75,7 +75,8 @@ internal static class NetworkChecks
     {
         try
         {
-            await TransportError.ConnectAsync(url, new SystemRuntime(), ConnectTimeout, stop)
+            using var socket = await TransportError
+                .ConnectAsync(url, new SystemRuntime(), ConnectTimeout, stop)
                 .ConfigureAwait(false);
             return null;
         }

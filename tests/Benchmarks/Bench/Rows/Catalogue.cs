@@ -35,11 +35,6 @@ internal static class Catalogue
             cluster => new Locking(cluster, (connection, lease) => new CallingClient(connection, lease))),
         Secure("tls-h2load", "one key by h2load, 300 clients", [new("puts/s", "N0"), Cpu("put"), new("gets/s", "N0"), Cpu("get")], cluster => new Repeated(_ => OtherClients.Grpc(cluster))),
         Secure("tls-json", "put as JSON by h2load, 60 clients", [new("puts/s", "N0"), Cpu("each", 0.4)], cluster => new Repeated(_ => OtherClients.Json(cluster))),
-        Secure("tls-powershell", "a step in a new PowerShell", OfShell, cluster => new Repeated(_ => OtherClients.PowerShell(cluster))),
-        Secure(
-            "tls-step", "pipeline step: import, login and one put",
-            [new("CPU ms above an empty shell", "N0")],
-            cluster => new Repeated(_ => OtherClients.PipelineStep(cluster))),
         Secure(
             "tls-login", "put by kvctl or etcdctl, with a password",
             [new("CPU ms of the command", "F1", Target.RatioAtMost(1))],
@@ -79,14 +74,6 @@ internal static class Catalogue
     [
         new("handovers/s", "N0", Target.RatioAtLeast(2)),
         Cpu("each", 0.5),
-    ];
-
-    private static Measure[] OfShell =>
-    [
-        new("CPU ms, shell's start", "N0"),
-        new("CPU ms, Import-Module", "N0"),
-        new("CPU ms, Connect-KvCluster", "N0"),
-        new("CPU ms, Set-KvKey", "F2"),
     ];
 
     private static Measure[] OfStart =>

@@ -16,8 +16,6 @@ internal static class OtherClients
 {
     private const int Requests = 24_000;
     private const int Commands = 40;
-    private const int Steps = 3;
-    private const int Cmdlets = 200;
 
     private static readonly PutRequest Put = new() { Key = Text.Key('h', 0), Value = Text.Value(0) };
 
@@ -44,59 +42,6 @@ internal static class OtherClients
 
         return [CpuMilliseconds(Commands, command)];
     }
-
-    /// <summary>Returns the CPU milliseconds that a new shell needs to import the module, log in and write
-    /// one key, above those of a shell that does nothing.</summary>
-    public static double[] PipelineStep(Cluster cluster)
-    {
-        var step = $"""
-            $ErrorActionPreference = 'Stop'
-            Import-Module $env:MODULE
-            $null = Connect-KvCluster {EndpointsOf(cluster)}
-            Set-KvKey m/step value
-            """;
-        var empty = CpuMilliseconds(Steps, ["env", .. Shell(cluster, "$ErrorActionPreference = 'Stop'")]);
-        return [CpuMilliseconds(Steps, ["env", .. Shell(cluster, step)]) - empty];
-    }
-
-    /// <summary>Returns the CPU milliseconds of a new shell for its start, the import, the connection and
-    /// each put in a loop.</summary>
-    public static double[] PowerShell(Cluster cluster)
-    {
-        var at = Numbers(Security.Run("env", Shell(cluster, $$"""
-            $ErrorActionPreference = 'Stop'
-            function Now { [int] [Environment]::CpuUsage.TotalTime.TotalMilliseconds }
-            $times = @(
-                $null = Now
-                Now; Import-Module $env:MODULE
-                Now; $null = Connect-KvCluster {{EndpointsOf(cluster)}}
-                Now; foreach ($i in 1..{{Cmdlets}}) { Set-KvKey "m/$i" value }
-                Now)
-            "$times"
-            """)));
-        return [at[0], at[1] - at[0], at[2] - at[1], (at[3] - at[2]) / Cmdlets];
-    }
-
-    /// <summary>Returns the arguments of env that run a script in a new shell. A kvnode gets the module of
-    /// its own build, so that two builds can be compared.</summary>
-    private static string[] Shell(Cluster cluster, string script)
-    {
-        var module = $"{Path.GetDirectoryName(cluster.Program)}/../Kv/Kv.psd1";
-        if (!File.Exists(module))
-        {
-            module = $"{Tools.Scripts}/../artifacts/Kv/Kv.psd1";
-        }
-
-        return
-        [
-            "-C", Tools.Scripts, $"MODULE={module}", $"ETCDCTL_CACERT={cluster.Security!.AuthorityFile}",
-            $"ETCDCTL_USER={Security.User}:{Security.Password}",
-            "dotnet", "pwsh", "-NoProfile", "-Command", script,
-        ];
-    }
-
-    private static string EndpointsOf(Cluster cluster) =>
-        string.Join(',', cluster.Members.Select(member => $"https://{member.Client}"));
 
     /// <summary>Returns the mean CPU time of a command and its child processes.</summary>
     private static double CpuMilliseconds(int count, string[] command)

@@ -40,13 +40,13 @@ public sealed class ManifestTests
     public void The_extension_has_the_version_of_the_module() => Assert.Matches(
         $"ModuleVersion += '{Manifest["ModuleVersion"]}'", File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "Kv.Extension/Kv.Extension.psd1")));
 
-    [Fact]
-    public void The_files_listed_are_all_there_is()
-    {
-        var files = List("FileList");
-        Assert.All(files, static file => Assert.True(File.Exists(Path.Combine(AppContext.BaseDirectory, file)), file));
-        Assert.All(List("FormatsToProcess").Concat(List("TypesToProcess")), file => Assert.Contains(file, files));
-    }
+    [Theory]
+    [InlineData("RequiredAssemblies")]
+    [InlineData("FormatsToProcess")]
+    [InlineData("TypesToProcess")]
+    [InlineData("NestedModules")]
+    public void The_files_that_it_names_exist(string key) => Assert.All(
+        List(key), static file => Assert.True(Path.Exists(Path.Combine(AppContext.BaseDirectory, file)), file));
 
     /// <summary>Galleries reject a tag with a space, and any URL that is not HTTP or HTTPS, such as an icon
     /// in a data URL.</summary>
