@@ -11,6 +11,9 @@ internal sealed record KeyWrite(byte[] Key, byte[] Value, string? SecretType = n
 {
     public long Lease { get; init; }
 
+    /// <summary>True if the key is removed instead. A queue has either only removals or none.</summary>
+    public bool IsRemoval { get; init; }
+
     /// <summary>Converts a user's value. A SecureString is always a secret.</summary>
     /// <exception cref="KvValueException">The value has no natural text form, or is nested too
     /// deeply.</exception>

@@ -269,7 +269,7 @@ public abstract class KvConnectedCommandBase : KvCommandBase
     }
 
     /// <summary>Writes the messages that requests have added since the last call.</summary>
-    private protected void WriteNotes(KvCall call)
+    internal void WriteNotes(KvCall call)
     {
         while (call.TryTakeNote(out var note))
         {

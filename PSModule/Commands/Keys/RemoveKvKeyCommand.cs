@@ -18,6 +18,8 @@ public sealed class RemoveKvKeyCommand : KeySelectionCommandBase, ICommented
 {
     private bool _yesToAll;
     private bool _noToAll;
+    private PipedWrites? _queue;
+    private KvConnection? _queuedFor;
 
     /// <summary>Removes several keys without confirmation.</summary>
     [Parameter]
@@ -57,8 +59,62 @@ public sealed class RemoveKvKeyCommand : KeySelectionCommandBase, ICommented
 
         foreach (var range in ranges)
         {
-            Try(range.Target, () => Emit(range.IsSingle ? RemoveSingle(range) : RemoveMany(range)));
+            // A watch may pause for a long time after a key, and a failure would wait for the next key.
+            if (range.IsSingle && MyInvocation.ExpectingInput && !PassThru && PipedItem is not KvChange)
+            {
+                Enqueue(range);
+            }
+            else
+            {
+                _queue?.Complete();
+                Try(range.Target, () => Emit(range.IsSingle ? RemoveSingle(range) : RemoveMany(range)));
+            }
         }
+    }
+
+    /// <inheritdoc/>
+    protected override void EndProcessing() => _queue?.Complete();
+
+    /// <inheritdoc/>
+    protected override void Dispose(bool disposing)
+    {
+        if (disposing)
+        {
+            _queue?.Dispose();
+        }
+
+        base.Dispose(disposing);
+    }
+
+    private static KvException Absent(byte[] key, bool isPiped)
+    {
+        var absent = KeyAdvice.NotFound(key, isPiped);
+        absent.IsExpected = true;
+        return absent;
+    }
+
+    /// <summary>Piped keys share transactions, because a request for each would take a sync of the
+    /// disk.</summary>
+    private void Enqueue(KeyRange range)
+    {
+        if (!ShouldProcess(range.Description, "Remove"))
+        {
+            return;
+        }
+
+        if (_queue is null || _queuedFor != Used)
+        {
+            _queue?.Complete();
+            _queue?.Dispose();
+            var (call, isPiped) = (NewCall(GivenTimeout ?? Used.OperationTimeout), IsPiped(nameof(Key)));
+            WriteQueue queue =
+                new(Used.Client, call, WriteQueue.RowsDefault, TimeSpan.Zero, stopsAtFailure: true);
+            _queuedFor = Used;
+            _queue = new(this, Session, queue, (failure, key) => Report(
+                failure.ErrorId == KvErrorId.KeyNotFound ? Absent(key, isPiped) : failure, KvText.Decode(key)));
+        }
+
+        _queue.Add(new(range.Start, []) { IsRemoval = true });
     }
 
     private KeyValue[] RemoveSingle(KeyRange range)
@@ -70,14 +126,7 @@ public sealed class RemoveKvKeyCommand : KeySelectionCommandBase, ICommented
 
         var request = new DeleteRangeRequest { Key = range.Start, PrevKv = PassThru };
         var response = Send((client, call) => client.DeleteRangeAsync(request, call));
-        if (response.Deleted == 0)
-        {
-            var absent = KeyAdvice.NotFound(range.Start, IsPiped(nameof(Key)));
-            absent.IsExpected = true;
-            throw absent;
-        }
-
-        return response.PrevKvs;
+        return response.Deleted > 0 ? response.PrevKvs : throw Absent(range.Start, IsPiped(nameof(Key)));
     }
 
     private KeyValue[] RemoveMany(KeyRange range)

@@ -3,7 +3,6 @@ using System.Management.Automation;
 using Kv.PowerShell.Client;
 using Kv.PowerShell.Client.Json;
 using Kv.PowerShell.Errors;
-using Kv.PowerShell.Local;
 using Kv.PowerShell.Model;
 
 namespace Kv.PowerShell.Commands;
@@ -16,8 +15,7 @@ namespace Kv.PowerShell.Commands;
 public sealed class SetKvKeyCommand : KvConnectedCommandBase, ICommented
 {
     private long _ownLease;
-    private KvSession? _session;
-    private PutQueue? _queue;
+    private PipedWrites? _queue;
     private KvCall? _call;
 
     /// <summary>True if the key is a property of the piped object.</summary>
@@ -141,15 +139,14 @@ public sealed class SetKvKeyCommand : KvConnectedCommandBase, ICommented
         if (MyInvocation.ExpectingInput && !IsGuarded && !PassThru && Batch != 1)
         {
             _call = NewCall(GivenTimeout ?? Used.OperationTimeout);
-            _queue = new PutQueue(
+            var queue = new WriteQueue(
                 Used.Client,
                 _call,
-                Batch > 0 ? Batch : PutQueue.RowsDefault,
-                Batch > 0 ? PutQueue.Patience : System.TimeSpan.Zero,
+                Batch > 0 ? Batch : WriteQueue.RowsDefault,
+                Batch > 0 ? WriteQueue.Patience : System.TimeSpan.Zero,
                 stopsAtFailure: !ToleratesErrors);
-            _session = Session;
-            _session.FlushWrites();
-            _session.Add(_queue);
+            _queue = new(
+                this, Session, queue, (failure, key) => Report(WithAdvice(failure), KvText.Decode(key)));
         }
     }
 
@@ -213,25 +210,15 @@ public sealed class SetKvKeyCommand : KvConnectedCommandBase, ICommented
             TryWrite(() => Write(_onlyPut));
         }
 
-        do
-        {
-            _queue?.Flush();
-        }
-        while (ReportFailures());
+        _queue?.Complete();
     }
 
-    /// <summary>Writes the keys received before another command of the pipeline failed, as if there were no queue.</summary>
-    /// <param name="disposing">True if called by Dispose.</param>
+    /// <inheritdoc/>
     protected override void Dispose(bool disposing)
     {
-        if (disposing && _queue is not null)
+        if (disposing)
         {
-            if (!Stop.IsCancellationRequested)
-            {
-                _queue.Flush();
-            }
-
-            _session?.Remove(_queue);
+            _queue?.Dispose();
         }
 
         base.Dispose(disposing);
@@ -337,11 +324,7 @@ public sealed class SetKvKeyCommand : KvConnectedCommandBase, ICommented
 
         if (_queue is not null)
         {
-            do
-            {
-                ReportFailures();
-            }
-            while (!_queue.TryAdd(write));
+            _queue.Add(write);
             return;
         }
 
@@ -354,27 +337,6 @@ public sealed class SetKvKeyCommand : KvConnectedCommandBase, ICommented
         {
             Send((client, call) => client.PutAsync(put, call));
         }
-    }
-
-    /// <summary>Reports the failures of the queue for each key. Returns true if there were any.</summary>
-    private bool ReportFailures()
-    {
-        if (_call is not null)
-        {
-            WriteNotes(_call);
-        }
-
-        var isAny = false;
-        while (_queue is not null && _queue.TryTakeFailure(out var puts, out var failure))
-        {
-            isAny = true;
-            foreach (var put in puts)
-            {
-                Report(WithAdvice(failure!), KvText.Decode(put.Key));
-            }
-        }
-
-        return !Stop.IsCancellationRequested ? isAny : throw new PipelineStoppedException();
     }
 
     private static KvRequestException Contradiction(string both) =>

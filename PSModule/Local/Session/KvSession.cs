@@ -22,7 +22,7 @@ internal sealed class KvSession
 
     /// <summary>Connections that last only as long as something refers to them.</summary>
     private readonly List<WeakReference<KvConnection>> _transient = [];
-    private readonly ConcurrentDictionary<PutQueue, bool> _queues = new();
+    private readonly ConcurrentDictionary<WriteQueue, bool> _queues = new();
     private volatile KvConnection? _default;
 
     /// <summary>The session of this thread's runspace, or null without one.</summary>
@@ -93,9 +93,9 @@ internal sealed class KvSession
     }
 
     /// <summary>Registers a queue, so that later requests of this runspace wait for its writes.</summary>
-    public void Add(PutQueue queue) => _queues[queue] = true;
+    public void Add(WriteQueue queue) => _queues[queue] = true;
 
-    public void Remove(PutQueue queue) => _queues.TryRemove(queue, out _);
+    public void Remove(WriteQueue queue) => _queues.TryRemove(queue, out _);
 
     /// <summary>Waits for all queued writes of this runspace, so that a pipeline can read what it has just written.</summary>
     public void FlushWrites()

@@ -38,7 +38,7 @@ $commands = [ordered] @{
     'Sync-KvKey'                 = { Sync-KvKey $Folder/Second.csv a/ -Delete -Large }
     'Compare-KvRevision'         = { Compare-KvRevision $imported -Prefix a/ }, { kvctl diff $imported --prefix a/ }
     'Get-KvChange'               = { Get-KvChange a/ | Select-Object -First 1 }, { kvctl changes a/ --prefix --limit 1 }
-    'Get-KvKeyHistory'           = { Get-KvKeyHistory a/ -Prefix }
+    'Get-KvKeyHistory, piped'    = { $some.Key | Get-KvKeyHistory }
     'Undo-KvChange'              = { Get-KvChange a/ | Select-Object -First 1 | Undo-KvChange -Large }
     'Sync-KvKey -OutPlan'        = { Sync-KvKey $Folder/Second.csv a/ -Delete -Large -OutPlan $Folder/$count.plan }
     'Sync-KvKey -Plan'           = { Sync-KvKey -Plan $Folder/$count.plan -Large }
@@ -52,13 +52,13 @@ $commands = [ordered] @{
     'Set-KvKey, piped'           = { $piped | Set-KvKey }
     'Update-KvKey, piped names'  = { $some.Key | Update-KvKey -ScriptBlock { "$_." } }
     'Invoke-KvTransaction'       = { Invoke-KvTransaction -Then ($some | Select-Object -First 100 | ForEach-Object { New-KvOperation Put $_.Key x }) }
-    'Watch-KvKey, from the past' = { Watch-KvKey a/ -Prefix -FromRevision $imported | Select-Object -First $count }
+    'Watch-KvKey, from the past' = { Watch-KvKey a/ -Prefix -FromRevision $imported -First $count }
     'Wait-KvKey'                 = { Wait-KvKey $some[0].Key }
     'Set-KvKey -Secret, piped'   = { $some | Set-KvKey -Key { "secret/$($_.Key)" } -Secret }
-    'Get-KvSecret'               = { Get-KvSecret secret/* }
+    'Get-KvSecret'               = { $some | Get-KvSecret -Key { "secret/$($_.Key)" } }
     'Clear-KvSecret'             = { Clear-KvSecret secret/ -Prefix }
     'Remove-KvKey, piped'        = { Get-KvKey c/ -Prefix | Remove-KvKey }
-    'Remove-KvKey, pattern'      = { Remove-KvKey b/*/key?* -Force -Large }
+    'Remove-KvKey, pattern'      = { Remove-KvKey b/*/key?* -Force }
     'Remove-KvKey'               = { Remove-KvKey a/ -Prefix -Force }, { kvctl del piped/ --prefix }
 }
 

@@ -56,6 +56,33 @@ Describe 'Removing a folder with a lock' {
     }
 }
 
+Describe 'Removing piped keys' {
+    BeforeEach {
+        Add-Key piped/ 300
+        $names = 1..300 | ForEach-Object { "piped/$_" }
+    }
+
+    It 'takes fewer revisions than keys, which are undone together' {
+        $before = Get-Revision
+        $names | Remove-KvKey
+        Get-KvKey piped/ -Prefix -CountOnly | Should -Be 0
+        Get-Revision | Should -BeLessThan ($before + 300)
+        Get-KvChange piped/ | Select-Object -First 1 | Undo-KvChange
+        Get-KvKey piped/ -Prefix -CountOnly | Should -Be 300
+    }
+
+    It 'reports each absent key, and removes the others' {
+        $names[0..99] + 'piped/none', 'piped/1' + $names[100..299] | Remove-KvKey -ErrorAction SilentlyContinue -ErrorVariable absent
+        $absent.TargetObject | Should -Be piped/none, piped/1
+        Get-KvKey piped/ -Prefix -CountOnly | Should -Be 0
+    }
+
+    It 'removes no key after an absent one with -ErrorAction Stop' {
+        { $names[0..99] + 'piped/none' + $names[100..299] | Remove-KvKey -ErrorAction Stop } | Should -Throw -ErrorId 'KvKeyNotFound*'
+        (Get-KvKey piped/ -Prefix).Key | Sort-Object | Should -Be ($names[100..299] | Sort-Object)
+    }
+}
+
 Describe 'Removing all keys' {
     It 'leaves only the records of tasks' {
         'a', 'kv-tasks', 'kv-tasks/note', 'kv-tasks/report/record', 'kv-tasks/report/z', 'z' |

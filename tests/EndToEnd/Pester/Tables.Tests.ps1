@@ -59,11 +59,13 @@ Describe 'The table <Type>' -ForEach @(
         $revisions = 5, 31795200000000, [long]::MaxValue
         $lines = Get-Table 80 {
             foreach ($revision in $revisions) {
-                $row = @{ PSTypeName = $Type; Key = 'k'; KeyText = 'services/orders/replicas'; ValueText = 'v' * 90 }
+                $row = @{ Key = 'k'; KeyText = 'services/orders/replicas'; ValueText = 'v' * 90 }
                 $Names | ForEach-Object { $row[$_] = $revision }
-                [pscustomobject] $row
+                $row = [pscustomobject] $row
+                $row.psobject.TypeNames.Insert(0, $Type)
+                $row
                 # PowerShell fixes the widths of the columns after 300 ms.
-                if ($revision -eq 5) { Start-Sleep -Milliseconds 350; [pscustomobject] $row }
+                if ($revision -eq 5) { Start-Sleep -Milliseconds 350; $row }
             }
         }
         foreach ($revision in $revisions[1, 2]) { -split $lines -eq "$revision" | Should -HaveCount $Names.Count }

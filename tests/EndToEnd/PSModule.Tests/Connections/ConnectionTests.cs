@@ -24,6 +24,24 @@ public sealed class ConnectionTests(NodeFixture node)
         Assert.Equal(KvErrorId.NotConnected, shell.Run("Wait-KvCluster").ErrorId);
     }
 
+    [Fact]
+    public async Task A_step_with_a_login_takes_one_connection_and_three_requests()
+    {
+        await using var gateway = new FakeGateway(static request => request.Path == "/v3/auth/authenticate"
+            ? FakeReply.Json("""{"token":"t"}""")
+            : FakeGateway.Healthy(request));
+        using var shell = new Shell();
+        var login = new PSCredential("app", new System.Net.NetworkCredential("", "pass").SecurePassword);
+
+        shell.Run("$null = Connect-KvCluster $a -Credential $b; Set-KvKey a 1", gateway.Url, login)
+            .WithoutErrors();
+
+        Assert.Equal(
+            ["/v3/auth/authenticate", "/v3/maintenance/status", "/v3/kv/put"],
+            gateway.Requests.Select(static request => request.Path));
+        Assert.Equal(1, gateway.ConnectionCount);
+    }
+
     [Theory]
     [InlineData("localhost", "http://localhost:2379")]
     [InlineData("localhost/", "http://localhost:2379")]

@@ -77,10 +77,11 @@ public sealed class StopTests
         }
     }
 
-    /// <summary>The first two connections are the connection check and the request. The next two probe the certificate and the scheme.</summary>
+    /// <summary>The first connection has the request. The next two probe the certificate and the
+    /// scheme.</summary>
     [Theory]
+    [InlineData(1)]
     [InlineData(2)]
-    [InlineData(3)]
     public async Task Diagnosing_a_lost_connection_is_given_up(int connectionsToClose)
     {
         using var server = new TcpListener(IPAddress.Loopback, 0);

@@ -29,6 +29,8 @@ internal sealed class FakeGateway : IAsyncDisposable
 
     public ConcurrentQueue<FakeRequest> Requests { get; } = new();
 
+    public int ConnectionCount => _connections.Count;
+
     /// <summary>The responses of a healthy single member to common requests of cmdlets.</summary>
     public static FakeReply Healthy(FakeRequest request) => request.Path switch
     {

@@ -26,7 +26,8 @@ public sealed partial class RoomsTests
         Rooms.Order(StringComparer.Ordinal),
         from folder in Directory.EnumerateDirectories(Root)
         let name = Path.GetFileName(folder)
-        where name is not ("bin" or "obj" or "Properties" or "Help" or "Formats") && Directory.EnumerateFiles(folder, "*.cs", SearchOption.AllDirectories).Any()
+        where name is not ("bin" or "obj" or "Properties" or "Help" or "Formats" or "Startup" or "Views")
+            && Directory.EnumerateFiles(folder, "*.cs", SearchOption.AllDirectories).Any()
         orderby name
         select name);
 

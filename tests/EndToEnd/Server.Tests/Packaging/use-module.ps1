@@ -13,6 +13,9 @@ $env:ETCDCTL_DIAL_TIMEOUT = $env:ETCDCTL_COMMAND_TIMEOUT = '1m'
 Register-PSResourceRepository local -Uri $Packages -Trusted
 Install-PSResource Kv -Repository local
 New-KvCluster -Count 1 | Start-KvNode -TimeoutSec 120
+$loaded = Get-Item ([Kv.PowerShell.Model.KvKey].Assembly.Location)
+if ($loaded.Directory.Parent.Name -ne 'precompiled') { throw "The shell has loaded $loaded, which is not precompiled." }
+foreach ($system in 'linux-x64', 'linux-arm64', 'win-x64', 'osx-arm64') { $null = Get-Item "$($loaded.Directory.Parent)/net10-$system/Kv.dll" }
 $null = Connect-KvCluster -ConnectionTimeoutSeconds 60 -OperationTimeoutSeconds 120
 $null = New-Item -ItemType Directory config
 1..3 | ForEach-Object { Set-Content "config/$_" hello }

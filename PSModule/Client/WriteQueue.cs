@@ -18,7 +18,7 @@ namespace Kv.PowerShell.Client;
 /// <param name="rowsMax">The maximum number of keys in a transaction.</param>
 /// <param name="patience">How long to wait for a full transaction; by default, only while a request is in progress.</param>
 /// <param name="stopsAtFailure">Whether to stop writing after a failure until it is taken.</param>
-internal sealed class PutQueue(
+internal sealed class WriteQueue(
     KvClient client, KvCall call, int rowsMax, TimeSpan patience, bool stopsAtFailure)
 {
     /// <summary>The maximum number of operations in a transaction with etcd's default settings.</summary>
@@ -30,10 +30,12 @@ internal sealed class PutQueue(
     private readonly object _gate = new();
     private readonly Stack<KeyWrite[]> _parts = new();
     private readonly Queue<(KeyWrite[] Puts, KvException Failure)> _failures = new();
-    private PutBatch _next = new(rowsMax);
+    private WriteBatch _next = new(rowsMax);
     private TaskCompletionSource<bool> _due = NewSignal();
     private bool _isSending;
     private bool _isHalted;
+
+    public KvCall Call => call;
 
     /// <summary>Adds a write, and waits while a full transaction is queued. Returns false if the queue is stopped by a failure
     /// that has not been taken.</summary>
@@ -103,7 +105,7 @@ internal sealed class PutQueue(
         {
             try
             {
-                await SendAsync(part).ConfigureAwait(false);
+                await (part[0].IsRemoval ? RemoveAsync(part) : PutAsync(part)).ConfigureAwait(false);
             }
             catch (Exception) when (call.Stop.IsCancellationRequested)
             {
@@ -116,7 +118,7 @@ internal sealed class PutQueue(
         }
     }
 
-    private async Task SendAsync(KeyWrite[] part)
+    private async Task PutAsync(KeyWrite[] part)
     {
         var puts = await KeyWrite.PrepareAsync(client.Core, part, call).ConfigureAwait(false);
         var operations = puts.Select(static put => new RequestOp { Put = put });
@@ -124,6 +126,44 @@ internal sealed class PutQueue(
             ? client.PutAsync(puts[0], call)
             : client.TxnAsync(new() { Success = [.. operations] }, call);
         await sending.ConfigureAwait(false);
+    }
+
+    /// <summary>Removes several keys only if all of them exist. A missing key is then reported before any
+    /// later key is removed, which matters with -ErrorAction Stop.</summary>
+    private async Task RemoveAsync(KeyWrite[] part)
+    {
+        if (part.Length == 1)
+        {
+            var only = part[0];
+            var response = await client.DeleteRangeAsync(new() { Key = only.Key }, call).ConfigureAwait(false);
+            if (response.Deleted == 0)
+            {
+                throw KeyAdvice.NotFound(only.Key);
+            }
+
+            return;
+        }
+
+        var removal = new TxnRequest
+        {
+            Compare = [.. part.Select(static one => Exists(one.Key))],
+            Success = [.. part.Select(static one => new RequestOp { DeleteRange = new() { Key = one.Key } })],
+        };
+        if (!(await client.TxnAsync(removal, call).ConfigureAwait(false)).Succeeded)
+        {
+            lock (_gate)
+            {
+                Split(part);
+            }
+        }
+
+        static Compare Exists(byte[] key) => new()
+        {
+            Target = CompareTarget.Create,
+            Result = CompareResult.Greater,
+            Key = key,
+            CreateRevision = 0,
+        };
     }
 
     /// <summary>Takes the next writes to send; null if there are none.</summary>
@@ -141,7 +181,7 @@ internal sealed class PutQueue(
             if (_parts.Count == 0 && _next.Puts.Count > 0)
             {
                 _parts.Push([.. _next.Puts]);
-                _next = new PutBatch(rowsMax);
+                _next = new WriteBatch(rowsMax);
                 _due = NewSignal();
             }
 
@@ -170,10 +210,8 @@ internal sealed class PutQueue(
         {
             if (part.Length > 1 && IsRefusal(failure))
             {
-                var half = part.Length / 2;
-                rowsMax = IsTooMany(failure) ? Math.Min(rowsMax, half) : rowsMax;
-                _parts.Push([.. part.Skip(half)]);
-                _parts.Push([.. part.Take(half)]);
+                rowsMax = IsTooMany(failure) ? Math.Min(rowsMax, part.Length / 2) : rowsMax;
+                Split(part);
             }
             else
             {
@@ -181,6 +219,12 @@ internal sealed class PutQueue(
                 _isHalted = stopsAtFailure || failure.EndsCommand;
             }
         }
+    }
+
+    private void Split(KeyWrite[] part)
+    {
+        _parts.Push([.. part.Skip(part.Length / 2)]);
+        _parts.Push([.. part.Take(part.Length / 2)]);
     }
 
     /// <summary>True if the server only accepts smaller transactions.</summary>
@@ -194,7 +238,7 @@ internal sealed class PutQueue(
 }
 
 /// <summary>Collects writes for one transaction up to its limits.</summary>
-internal sealed class PutBatch(int rowsMax)
+internal sealed class WriteBatch(int rowsMax)
 {
     // etcd's default limit for requests is 1.5 MiB, and base64 adds a third.
     private const int BytesMax = 1024 * 1024;
