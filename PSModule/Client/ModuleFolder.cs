@@ -10,7 +10,7 @@ internal static class ModuleFolder
 
     private static readonly string Root = FindRoot();
 
-    public static string PathOf(params string[] names) => Path.Combine(Root, Path.Combine(names));
+    public static string PathOf(params string[] names) => Path.Combine([Root, .. names]);
 
     private static string FindRoot()
     {

@@ -31,10 +31,12 @@ internal static class ServerTrust
                 : true;
 
     /// <summary>Starts to load the system's authorities, while the caller prepares its first connection. On
-    /// Linux, the first handshake of a process reads all their files, even if it trusts none of them.</summary>
+    /// Linux, the first handshake of a process reads all their files, even if it trusts none of
+    /// them.</summary>
     public static void Prepare()
     {
-        if (RuntimeInformation.IsOSPlatform(OSPlatform.Linux) && Interlocked.Exchange(ref _isPrepared, 1) == 0)
+        if (RuntimeInformation.IsOSPlatform(OSPlatform.Linux)
+            && Interlocked.Exchange(ref _isPrepared, 1) == 0)
         {
             _ = Task.Run(static () =>
             {

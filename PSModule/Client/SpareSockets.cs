@@ -23,7 +23,7 @@ internal sealed class SpareSockets(Uri endpoint)
         callback.SetValue(handler, method.CreateDelegate(callback.PropertyType, this));
     }
 
-    /// <summary>Opens a socket for the next connection of the handler, until the result is disposed.</summary>
+    /// <summary>Opens a socket that the handler can take until the result is disposed.</summary>
     /// <exception cref="SocketException">No connection was accepted within the limit.</exception>
     public async Task<IDisposable> OfferAsync(IRuntime runtime, TimeSpan limit, CancellationToken stop)
     {

@@ -134,11 +134,11 @@ internal sealed class WriteQueue(
     {
         if (part.Length == 1)
         {
-            var only = part[0];
-            var response = await client.DeleteRangeAsync(new() { Key = only.Key }, call).ConfigureAwait(false);
+            var key = part[0].Key;
+            var response = await client.DeleteRangeAsync(new() { Key = key }, call).ConfigureAwait(false);
             if (response.Deleted == 0)
             {
-                throw KeyAdvice.NotFound(only.Key);
+                throw KeyAdvice.NotFound(key);
             }
 
             return;

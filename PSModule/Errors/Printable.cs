@@ -27,7 +27,7 @@ internal static class Printable
 
     /// <summary>For differences: a single line in which texts that differ in white space look different.
     /// The escapes are PowerShell's, because \n and \t are common in paths and in JSON.</summary>
-    public static string Exact(string text) => Text(Regex.Replace(text, Blank, static found => found.Value switch
+    public static string Exact(string text) => Text(Regex.Replace(text, Blank, static one => one.Value switch
     {
         "\r" => "`r",
         "\n" => "`n",

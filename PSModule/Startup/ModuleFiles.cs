@@ -8,8 +8,8 @@ public static class ModuleFiles
 {
     private static readonly bool IsWindows = RuntimeInformation.IsOSPlatform(OSPlatform.Windows);
 
-    /// <summary>The copy of Kv.dll that is precompiled for exactly this version of .NET, system and processor;
-    /// otherwise the portable one. .NET cannot load the code for another system.</summary>
+    /// <summary>The copy of Kv.dll that is precompiled for exactly this version of .NET, system and
+    /// processor; otherwise the portable one. .NET cannot load the code for another system.</summary>
     public static string Assembly
     {
         get

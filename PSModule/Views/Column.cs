@@ -29,6 +29,6 @@ internal sealed record Column(string Heading, string Property)
         "padded" => column with { Format = "{0,19}" },
         "right" => column with { IsRightAligned = true },
         _ when int.TryParse(option, out var width) => column with { Width = width },
-        _ => throw new InvalidDataException($"The column {column.Heading} has the unknown option '{option}'."),
+        _ => throw new InvalidDataException($"{column.Heading} has the unknown option '{option}'."),
     };
 }

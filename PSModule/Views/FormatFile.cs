@@ -51,7 +51,9 @@ internal static class FormatFile
     private static XElement List(OutputType type)
     {
         var items = type.List.Select(static row => new XElement(
-            "ListItem", row.Heading == row.ShownProperty ? null : new XElement("Label", row.Heading), Value(row)));
+            "ListItem",
+            row.Heading == row.ShownProperty ? null : new XElement("Label", row.Heading),
+            Value(row)));
         var entry = new XElement("ListEntry", new XElement("ListItems", items));
         return new("ListControl", new XElement("ListEntries", entry));
     }

@@ -16,7 +16,10 @@ internal sealed class PipedWrites : IDisposable
 
     /// <param name="report">Receives the failure of each key.</param>
     public PipedWrites(
-        KvConnectedCommandBase command, KvSession session, WriteQueue queue, Action<KvException, byte[]> report)
+        KvConnectedCommandBase command,
+        KvSession session,
+        WriteQueue queue,
+        Action<KvException, byte[]> report)
     {
         (_command, _session, _queue, _report) = (command, session, queue, report);
         session.FlushWrites();

@@ -86,7 +86,7 @@ public sealed class RemoveKvKeyCommand : KeySelectionCommandBase, ICommented
         base.Dispose(disposing);
     }
 
-    private static KvException Absent(byte[] key, bool isPiped)
+    private static KvNotFoundException Absent(byte[] key, bool isPiped)
     {
         var absent = KeyAdvice.NotFound(key, isPiped);
         absent.IsExpected = true;
@@ -111,7 +111,8 @@ public sealed class RemoveKvKeyCommand : KeySelectionCommandBase, ICommented
                 new(Used.Client, call, WriteQueue.RowsDefault, TimeSpan.Zero, stopsAtFailure: true);
             _queuedFor = Used;
             _queue = new(this, Session, queue, (failure, key) => Report(
-                failure.ErrorId == KvErrorId.KeyNotFound ? Absent(key, isPiped) : failure, KvText.Decode(key)));
+                failure.ErrorId == KvErrorId.KeyNotFound ? Absent(key, isPiped) : failure,
+                KvText.Decode(key)));
         }
 
         _queue.Add(new(range.Start, []) { IsRemoval = true });

@@ -1,6 +1,6 @@
 // Times the calls of Kv.Client for Module/keys.ps1, which compares them with the cmdlets. Prints a name, a
 // tab and the milliseconds for each call.
-// usage: Client.Bench ENDPOINT FIRST.json SECOND.json
+// usage: Client.Bench CONNECTION FIRST.json SECOND.json
 
 using System.Diagnostics;
 using System.Text.Json;
@@ -20,7 +20,8 @@ async Task RunAsync(Dictionary<string, KvValue> before, Dictionary<string, KvVal
     await TimeAsync("Get-KvKey", () => client.GetAllAsync("client/a/"));
     await TimeAsync("Sync-KvKey", () => client.SyncPrefixAsync("client/a/", after, large));
     KvChangeSet? last = null;
-    await TimeAsync("Get-KvChange", async () => last = await client.GetChangesAsync("client/a/").FirstAsync());
+    await TimeAsync(
+        "Get-KvChange", async () => last = await client.GetChangesAsync("client/a/").FirstAsync());
     await TimeAsync("Undo-KvChange", () => client.UndoAsync(last!, large));
     await TimeAsync("Copy-KvKey", () => client.CopyPrefixAsync("client/a/", "client/b/", large));
     await TimeAsync("Rename-KvKey", () => client.RenamePrefixAsync("client/a/", "client/c/", large));

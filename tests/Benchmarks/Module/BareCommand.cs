@@ -11,7 +11,8 @@ public sealed class BareCommand : PSCmdlet
 {
     private static readonly HttpClient Http = new(new HttpClientHandler
     {
-        ServerCertificateCustomValidationCallback = HttpClientHandler.DangerousAcceptAnyServerCertificateValidator,
+        ServerCertificateCustomValidationCallback =
+            HttpClientHandler.DangerousAcceptAnyServerCertificateValidator,
     });
 
     [Parameter(Position = 0)]

@@ -69,7 +69,10 @@ function Measure-Size([int] $count, [string] $Url) {
     # Commands that send a request for each key get at most 1,000 keys.
     $some = @($rows | Select-Object -First 1000 | ForEach-Object { [pscustomobject] @{ Key = "a/$($_.Name)"; Value = $_.First } })
     $ofClient = @{}
-    if ($Client) { dotnet $Client $Url $Folder/First.json $Folder/Second.json | ForEach-Object { $name, $time = $_ -split "`t"; $ofClient[$name] = $time } }
+    foreach ($line in dotnet $Client "Endpoints=$Url;Timeout=00:05:00" $Folder/First.json $Folder/Second.json) {
+        $name, $time = $line -split "`t"
+        $ofClient[$name] = [int] $time
+    }
 
     '{0,-30} {1,9} {2,9} {3,9} {4,9} {5,9}' -f "$count keys, milliseconds", 'wall', 'CPU', 'MB', 'kvctl', 'Kv.Client'
     foreach ($command in $commands.GetEnumerator()) {

@@ -65,7 +65,8 @@ public abstract class RealEtcdTests : IAsyncLifetime, IDisposable
         var output = await Command.RunAsync("dotnet", Pwsh.Arguments($$"""
             $null = Connect-KvCluster {{_client}}
             function Invoke-Vault([string] $Command, [object] $IsAllowed) {
-                $vault = @{ VaultName = '{{GetType().Name}}'; AdditionalParameters = @{ AllowPlainText = $IsAllowed } }
+                $vault = @{ AdditionalParameters = @{ AllowPlainText = $IsAllowed } }
+                $vault.VaultName = '{{GetType().Name}}'
                 & (Get-Module Kv) Kv.Extension\$Command -Name db @args @vault -ErrorAction Stop
             }
             try { Set-KvKey db hunter2 -Secret } catch { $_.Exception.Message }

@@ -46,7 +46,8 @@ public sealed class ManifestTests
     [InlineData("TypesToProcess")]
     [InlineData("NestedModules")]
     public void The_files_that_it_names_exist(string key) => Assert.All(
-        List(key), static file => Assert.True(Path.Exists(Path.Combine(AppContext.BaseDirectory, file)), file));
+        List(key),
+        static file => Assert.True(Path.Exists(Path.Combine(AppContext.BaseDirectory, file)), file));
 
     /// <summary>Galleries reject a tag with a space, and any URL that is not HTTP or HTTPS, such as an icon
     /// in a data URL.</summary>

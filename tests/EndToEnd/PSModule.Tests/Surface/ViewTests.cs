@@ -85,7 +85,8 @@ public sealed class ViewTests
                 Assert.True(
                     name == "FullName" || Commands.Assembly.GetType(type)!.GetProperty(meant) is not null,
                     $"{type} has no {name}");
-                Assert.True(property == meant || property == meant + "Text", $"{type}: under {name} is {property}");
+                Assert.True(
+                    property == meant || property == meant + "Text", $"{type}: under {name} is {property}");
                 Assert.DoesNotContain("{0:x", shown.Element("FormatString")?.Value ?? "", StringComparison.Ordinal);
             }
         }
