@@ -69,7 +69,7 @@ function Measure-Size([int] $count, [string] $Url) {
     # Commands that send a request for each key get at most 1,000 keys.
     $some = @($rows | Select-Object -First 1000 | ForEach-Object { [pscustomobject] @{ Key = "a/$($_.Name)"; Value = $_.First } })
     $ofClient = @{}
-    foreach ($line in dotnet $Client "Endpoints=$Url;Timeout=00:05:00" $Folder/First.json $Folder/Second.json) {
+    foreach ($line in dotnet $Client "Endpoints=$Url;Timeout=300" $Folder/First.json $Folder/Second.json) {
         $name, $time = $line -split "`t"
         $ofClient[$name] = [int] $time
     }
