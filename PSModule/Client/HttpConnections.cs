@@ -137,9 +137,9 @@ internal sealed class HttpConnections(KvClientOptions options, SpareSockets? soc
     }
 
     /// <summary>Keeps the password out of the URL, which the errors of .NET quote.</summary>
-    private static IWebProxy? ProxyOf(Uri url) =>
+    private static WebProxy? ProxyOf(Uri url) =>
         EnvironmentProxy.Parse(url.OriginalString) is { } proxy
-        ? new WebProxy(proxy.Url) { Credentials = proxy.Login }
+        ? new(proxy.Url) { Credentials = proxy.Login }
         : null;
 
     private HttpClientHandler CreateHandler()

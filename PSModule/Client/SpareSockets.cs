@@ -50,7 +50,7 @@ internal sealed class SpareSockets(Uri endpoint)
 
             var socket = _spare[0];
             _spare.RemoveAt(0);
-            return Task.FromResult(StreamOf(socket));
+            return Task.FromResult<Stream>(StreamOf(socket));
         }
     }
 
@@ -58,7 +58,7 @@ internal sealed class SpareSockets(Uri endpoint)
         await TransportError.ConnectAsync(endpoint, new SystemRuntime(), Durations.Forever, stop)
             .ConfigureAwait(false));
 
-    private static Stream StreamOf(TcpClient socket)
+    private static NetworkStream StreamOf(TcpClient socket)
     {
         socket.NoDelay = true;
         return socket.GetStream();
