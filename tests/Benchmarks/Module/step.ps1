@@ -16,15 +16,15 @@ function Measure-Shell([int] $Number) {
 function Measure-Step([string] $Url) {
     $step = "`$null = Connect-KvCluster $Url; Set-KvKey step value"
     $scripts = [ordered] @{
-        'empty shell'             = ''
-        'step'                    = "Import-Module '$Module'; $step"
-        'step, previous release'  = "Import-Module '$Previous'; $step"
-        'step, Invoke-RestMethod' = @"
+        'empty shell'              = ''
+        'step'                     = "Import-Module '$Module'; $step"
+        'step, previous release'   = "Import-Module '$Previous'; $step"
+        'step, Invoke-RestMethod'  = @"
 `$login = Invoke-RestMethod $Url/v3/auth/authenticate -Method Post -Body '{"name":"root","password":"bench"}' -SkipCertificateCheck
 `$null = Invoke-RestMethod $Url/v3/kv/put -Method Post -Body '{"key":"c3RlcA==","value":"dmFsdWU="}' ``
     -Headers @{ Authorization = `$login.token } -SkipHeaderValidation -SkipCertificateCheck
 "@
-        'import'                  = "Import-Module '$Module'"
+        'import'                   = "Import-Module '$Module'"
         'import, previous release' = "Import-Module '$Previous'"
     }
     $numbers = 0..($scripts.Count - 1)
