@@ -34,7 +34,7 @@ internal sealed class ConsoleHttp(
         "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data: blob:; connect-src 'self'; "
         + "base-uri 'none'; form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'; trusted-types 'none'";
 
-    private readonly ChangeEndpoint _changes = new(store, rpcs, gate, queries);
+    private readonly ChangeEndpoint _changes = new(store, rpcs, gate, requests);
 
     /// <summary>Serves requests for the console, and redirects browsers from <c>/</c> to it.</summary>
     /// <returns>Null for all other requests.</returns>

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
+using Google.Protobuf;
 using Grpc.Core;
 using Kv.Core.Apply;
 using Kv.Core.Auth;
@@ -49,6 +50,9 @@ internal sealed class KeyQueries(
 
     /// <summary>Maximum number of revisions in a request for their times.</summary>
     private const int TimesMax = 1_000;
+
+    /// <summary>The name of these requests in the audit log.</summary>
+    private static readonly RpcInfo Read = new("console", "Read", AccessRule.User) { IsRead = true };
 
     /// <summary>For a caller whose permission to read the selected keys is already checked.</summary>
     public FolderHistory HistoryOf(Func<ReadOnlyMemory<byte>, bool> isSelected) =>
@@ -338,12 +342,18 @@ internal sealed class KeyQueries(
                 return;
             }
 
-            var origin = CallOrigin.OfGateway(context);
+            var origin = CallOrigin.OfGateway(context) with { Caller = new() };
             gate.Check(origin, servedByLearner: true, servedByFenced: false, requiresLeader: false);
+            var token = new CallToken(context.RequestAborted) { Recipient = recipient };
             var found = await gate.ServeAsync(
                 origin,
                 AccessRule.User,
-                caller => answer(query, caller, new CallToken(context.RequestAborted) { Recipient = recipient }),
+                async caller =>
+                {
+                    var result = await answer(query, caller, token);
+                    LogRead(query, caller, origin);
+                    return result;
+                },
                 context.RequestAborted);
             context.Response.ContentType = JsonErrors.ContentType;
             await JsonSerializer.SerializeAsync(context.Response.Body, found, answers, context.RequestAborted);
@@ -359,6 +369,26 @@ internal sealed class KeyQueries(
         catch (EtcdException e)
         {
             await JsonErrors.WriteAsync(context.Response, e.Code, e.Message);
+        }
+    }
+
+    /// <summary>Logs a request that reveals values as a read of the keys that the caller may read.</summary>
+    private void LogRead(KeyQuery query, Caller caller, CallOrigin origin)
+    {
+        var revealsValues = query is SearchQuery { InValues: true } or ChangesQuery or ChangeKeysQuery;
+        if (!revealsValues || !gate.Calls.IncludesReads)
+        {
+            return;
+        }
+
+        foreach (var (key, rangeEnd) in Readable(store.State, caller, query))
+        {
+            var read = new Common.Protos.RangeRequest
+            {
+                Key = UnsafeByteOperations.UnsafeWrap(key),
+                RangeEnd = UnsafeByteOperations.UnsafeWrap(rangeEnd),
+            };
+            gate.Calls.Write(new(Read, origin, read, Response: null, Error: null, TimeSpan.Zero));
         }
     }
 

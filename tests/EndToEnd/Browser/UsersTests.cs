@@ -27,6 +27,37 @@ public sealed class UsersTests(Store store) : IClassFixture<Store>
     }
 
     [Fact]
+    public async Task A_key_and_a_folder_show_who_may_read_them_and_a_search_in_values_is_audited()
+    {
+        using var cluster =
+            await TestCluster.StartAsync(1, "--bcrypt-cost=4", "--audit-log=auto", "--audit-log-reads");
+        using var api = await StatementTests.EnableAuthenticationAsync(cluster);
+        var key = JsonClient.Base64("shop/a");
+        await api.PostAsync("/v3/kv/put", $$"""{"key":"{{key}}"}""");
+        await api.PostAsync("/v3/auth/role/add", """{"name":"<b>"}""");
+        await api.PostAsync("/v3/auth/role/grant", $$"""{"name":"<b>","perm":{"key":"{{key}}"} }""");
+        await api.PostAsync("/v3/auth/user/add", """{"name":"anna"}""");
+        await api.PostAsync("/v3/auth/user/grant", """{"user":"anna","role":"<b>"}""");
+        (string, string)[] places = [("key=shop/a", "read"), ("folder=shop/", "read some of the keys")];
+        foreach (var (place, access) in places)
+        {
+            await Chromium.VisitAsync($"{cluster.Nodes[0].ClientUrl}/console/#/keys?{place}", async page =>
+            {
+                await Team.SignInAsync(page, "root");
+                await page.Locator(".details").ChooseAsync("Who may read it");
+                await Expect(page.Locator("dialog tbody tr"))
+                    .ToHaveTextAsync([$"anna{access}<b>shop/a", "rootread and writerootall keys"]);
+            });
+        }
+
+        await api.PostAsync(
+            "/console/api/search", """{"key":"cw==","rangeEnd":"dA==","text":"eA==","inValues":true}""");
+        var log = await api.PostAsync("/v3/security/audit", $$"""{"key":"{{key}}","user":"root"}""");
+        var latest = log.Body["entries"]![0]!["operations"]![0]!;
+        Assert.Equal(("Read", "cw=="), ((string?)latest["action"], (string?)latest["key"]));
+    }
+
+    [Fact]
     public async Task Granting_a_role_offers_the_roles_that_are_newer_than_the_page()
     {
         using var cluster = await TestCluster.StartAsync(1, "--bcrypt-cost=4");

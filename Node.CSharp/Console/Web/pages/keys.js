@@ -1,6 +1,8 @@
 // The tree of keys and the details of one key or folder, at any revision in the history.
 
-import { after, fromParameter, fromText, label, labelled, toParameter, utf8 } from '../bytes.js';
+import { accessItem } from '../access.js';
+import { settings } from '../api.js';
+import { after, fromParameter, fromText, interval, label, labelled, toParameter, utf8 } from '../bytes.js';
 import { explain } from '../change.js';
 import { showChange } from '../changedetails.js';
 import { makeChangeList } from '../changelist.js';
