@@ -29,6 +29,8 @@ internal sealed class AccessPlan(AccessPolicy current, AccessPolicy wanted, bool
     public List<AccessStep> Steps { get; } =
         [.. Additions(current, wanted), .. deletes ? Removals(current, wanted) : []];
 
+    public bool AddsRoot => Steps.Contains(new(Adds: true, AccessPolicy.Root, Role: null));
+
     /// <summary>The number of removals that only -Delete would make.</summary>
     public int Kept => deletes ? 0 : Removals(current, wanted).Count();
 

@@ -33,7 +33,7 @@ internal sealed class AuditBatch
     /// <summary>Newest first.</summary>
     public List<AuditRecord> Records { get; } = [];
 
-    /// <summary>A sentence for each part of a log that may lack a matching call.</summary>
+    /// <summary>A warning for each reason why a matching call may be missing.</summary>
     public List<string> Gaps { get; } = [];
 
     public List<MemberFailure> Failures { get; } = [];
@@ -44,6 +44,8 @@ internal sealed class AuditSearch(ClusterClient client, SearchAuditRequest searc
 {
     private readonly HashSet<string> _reported = [];
     private List<Source>? _sources;
+    private bool _hasFound;
+    private bool _hasEnded;
 
     /// <summary>Returns null after the last batch. A batch may be empty.</summary>
     public async Task<AuditBatch?> NextAsync(Call call)
@@ -55,7 +57,7 @@ internal sealed class AuditSearch(ClusterClient client, SearchAuditRequest searc
         }
         else if (_sources.Count == 0)
         {
-            return null;
+            return await EndAsync(security).ConfigureAwait(false);
         }
 
         await ContinueAsync(_sources, security, batch).ConfigureAwait(false);
@@ -65,6 +67,7 @@ internal sealed class AuditSearch(ClusterClient client, SearchAuditRequest searc
         }
 
         Merge(_sources, batch.Records);
+        _hasFound |= batch.Records.Count > 0;
         return batch;
     }
 
@@ -103,6 +106,30 @@ internal sealed class AuditSearch(ClusterClient client, SearchAuditRequest searc
                 }
             }
         }
+    }
+
+    /// <summary>Looks for a mistyped name. This comes last, because a member may log the check
+    /// itself.</summary>
+    private async Task<AuditBatch?> EndAsync(SecurityClient security)
+    {
+        if (_hasEnded)
+        {
+            return null;
+        }
+
+        _hasEnded = true;
+        var batch = new AuditBatch();
+        if (await security.CheckKeyAsync(search.Key, search.RangeEnd).ConfigureAwait(false) is { } warning)
+        {
+            batch.Gaps.Add(warning);
+        }
+
+        if (!_hasFound && search.User is { Length: > 0 } user)
+        {
+            batch.Gaps.Add($"No call of '{user}' matches. A name is case-sensitive, and has no wildcards.");
+        }
+
+        return batch;
     }
 
     private async Task<List<Source>> BeginAsync(SecurityClient security, AuditBatch batch)

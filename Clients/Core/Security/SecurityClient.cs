@@ -30,6 +30,26 @@ internal sealed class SecurityClient(ClusterClient client, Call call)
         return response;
     }
 
+    /// <summary>Returns a warning if a single key does not exist, because the result for a mistyped name
+    /// looks like "nobody". Fails if the name is that of a folder.</summary>
+    public async Task<string?> CheckKeyAsync(byte[]? key, byte[]? rangeEnd)
+    {
+        if (key is null || rangeEnd is not null
+            || await ExistsAsync(new() { Key = key }).ConfigureAwait(false))
+        {
+            return null;
+        }
+
+        var name = KvText.Decode(key);
+        if (await ExistsAsync(KeyBytes.PrefixRange(KeyBytes.Append(key, "/"))).ConfigureAwait(false))
+        {
+            var message = $"There is no key '{name}'. For the folder, write '{name}/'.";
+            throw client.Fail(FailureKind.KeyNotFound, RpcCode.NotFound, message);
+        }
+
+        return $"The key '{name}' does not exist now. Check its spelling. A folder ends in a slash.";
+    }
+
     /// <summary>Without this entry, an open cluster would look as if nobody had access.</summary>
     public static AccessEntry OpenEntry() =>
         new() { User = Anyone, Reads = true, Writes = true, Key = KeyBytes.Open, RangeEnd = KeyBytes.Open };
@@ -79,6 +99,13 @@ internal sealed class SecurityClient(ClusterClient client, Call call)
         return response.Header.MemberId == member.Id
             ? response
             : throw Unreachable($"{member.Link.Address} leads to another member");
+    }
+
+    private async Task<bool> ExistsAsync(RangeRequest range)
+    {
+        // A review must also work without a quorum.
+        var count = range with { CountOnly = true, Serializable = true };
+        return (await client.SendAsync(count, call).ConfigureAwait(false)).Count > 0;
     }
 
     private static string NameOf(ListedMember member) =>

@@ -47,6 +47,8 @@ internal abstract class SecurityCommand(string name, string help, string usage =
         });
     }
 
+    protected static void Warn(string text) => Console.Error.WriteLine($"Warning: {KeyText.Printable(text)}");
+
     protected static void Warn(IEnumerable<MemberFailure> failures)
     {
         foreach (var failure in failures)
@@ -83,7 +85,13 @@ internal sealed class AccessCommand : SecurityCommand
     {
         var range = RangeOf(run, _prefix);
         using var connection = await run.ConnectAsync();
-        var list = await new SecurityClient(connection.Core, CancellationToken.None).ListAccessAsync(range);
+        var security = new SecurityClient(connection.Core, CancellationToken.None);
+        var list = await security.ListAccessAsync(range);
+        if (await security.CheckKeyAsync(range?.Key, range?.RangeEnd) is { } doubt)
+        {
+            Warn(doubt);
+        }
+
         Print(run, ["user", "access", "keys", "role", "extent"], Array.ConvertAll(list.Entries, RowOf));
     }
 
@@ -154,7 +162,7 @@ internal sealed class AuditCommand : SecurityCommand
         {
             Warn(batch.Failures);
             failures.AddRange(batch.Failures);
-            batch.Gaps.ForEach(gap => Console.Error.WriteLine($"Warning: {KeyText.Printable(gap)}"));
+            batch.Gaps.ForEach(Warn);
             foreach (var record in batch.Records.TakeWhile(_ => left-- > 0))
             {
                 run.Print(

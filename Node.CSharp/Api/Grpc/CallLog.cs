@@ -67,7 +67,7 @@ internal sealed class CallLog : IDisposable
         _audit = options.Audit.File.Length > 0 ? new AuditLog(options.Audit, logger) : null;
         _refusals = _audit?.OpenForRefusals();
         _store = store;
-        WriteMark(AuditMarks.Started);
+        WriteMark(AuditMarks.Started, isNew: !AuditTrail.Continue(options, _audit?.Files?.Current));
     }
 
     public bool IncludesReads => _includesReads;
@@ -261,7 +261,8 @@ internal sealed class CallLog : IDisposable
 
     /// <summary>A search finds crashes by these lines, and the periods in which reads were not
     /// logged.</summary>
-    private void WriteMark(string mark)
+    /// <param name="isNew">Whether the previous run of this member has not used this log.</param>
+    private void WriteMark(string mark, bool isNew = false)
     {
         if (_audit?.Files is null)
         {
@@ -272,6 +273,11 @@ internal sealed class CallLog : IDisposable
         WriteTime(json);
         json.WriteString("log", mark);
         json.WriteBoolean("reads", _includesReads);
+        if (isNew)
+        {
+            json.WriteBoolean("new", true);
+        }
+
         if (mark == AuditMarks.Started && state.Revision <= 1 && state.AppliedIndex >= _store.RecoveredIndex)
         {
             json.WriteBoolean("empty", true);

@@ -92,7 +92,12 @@ internal sealed class AuditFilter(SearchAuditRequest search, AuditPosition posit
 
     private void FindGaps(AuditLine line, long time)
     {
-        if (position.IsAtStart && line.Log != AuditMarks.Stopped)
+        if (position.WasNew)
+        {
+            var text = $"calls between {Show(time)} and {Show(position.Start)} may not have been logged";
+            AddGap(time, position.Start, text);
+        }
+        else if (position.IsAtStart && line.Log != AuditMarks.Stopped)
         {
             var text = $"the log shows no clean stop between {Show(time)} and {Show(position.Start)}, so the "
                 + "last calls before a crash may be missing";
@@ -118,7 +123,8 @@ internal sealed class AuditFilter(SearchAuditRequest search, AuditPosition posit
             AddGap(long.MinValue, time, text);
         }
 
-        (position.IsAtStart, position.WasEmpty) = (line.Log == AuditMarks.Started, line.Empty);
+        position.IsAtStart = line.Log == AuditMarks.Started;
+        (position.WasEmpty, position.WasNew) = (line.Empty, line.New);
         if (position.IsAtStart)
         {
             position.Start = time;

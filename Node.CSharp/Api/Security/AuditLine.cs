@@ -115,6 +115,8 @@ internal sealed partial class AuditLine : AuditKeys
 
     public bool Empty { get; set; }
 
+    public bool New { get; set; }
+
     /// <summary>A login has no user yet, but it belongs to the user whom it names.</summary>
     [JsonIgnore]
     public string? Author => Rpc == "etcdserverpb.Auth/Authenticate" ? TargetUser : User;

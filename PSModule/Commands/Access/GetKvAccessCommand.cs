@@ -25,7 +25,15 @@ public sealed class GetKvAccessCommand : KvConnectedCommandBase
     protected override void ProcessRecord() => Try(Key, () =>
     {
         var range = Key is null ? null : KeyRange.KeyOrFolder(Key, isTyped: !IsPiped(nameof(Key)));
-        foreach (var entry in List(range))
+        var entries = List(range);
+        var doubt = Send(
+            (client, call) => new SecurityClient(client.Core, call).CheckKeyAsync(range?.Start, range?.End));
+        if (doubt is not null)
+        {
+            WriteWarning(doubt);
+        }
+
+        foreach (var entry in entries)
         {
             WriteObject(new KvAccessEntry(entry, Key));
         }

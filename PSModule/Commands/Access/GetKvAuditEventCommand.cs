@@ -62,6 +62,13 @@ public sealed class GetKvAuditEventCommand : KvConnectedCommandBase
             throw KvValueException.InvalidArgument("-Since is later than -Until.");
         }
 
+        // PowerShell converts a number such as 24 to a time in the year 1.
+        if (Since is { Year: 1, Ticks: > 0 } || Until is { Year: 1 })
+        {
+            throw KvValueException.InvalidArgument(
+                "-Since and -Until take a time, such as (Get-Date).AddDays(-1).");
+        }
+
         var range = Key is null ? null : KeyRange.KeyOrFolder(Key, isTyped: !IsPiped(nameof(Key)));
         return new()
         {

@@ -10,7 +10,8 @@ public abstract class RoleGrantCommandBase : KvConnectedCommandBase
     /// <summary>The names of the roles. By default, a piped role, or the roles of a piped user.</summary>
     [Parameter(Mandatory = true, Position = 0, ValueFromPipelineByPropertyName = true)]
     [Alias(nameof(KvRole.RoleName))]
-    [ValidateNotNullOrEmpty]
+    [AllowEmptyCollection]
+    [ValidateNotNull]
     [ArgumentCompleter(typeof(KvRoleCompleter))]
     public string[] Role { get; set; } = [];
 
@@ -30,6 +31,12 @@ public abstract class RoleGrantCommandBase : KvConnectedCommandBase
         if (PipedItem is KvRole piped && IsPiped(nameof(UserName)))
         {
             End(KvValueException.Conflict("The pipeline has roles, so name the user with -UserName."), piped);
+        }
+
+        // A piped user may have no roles.
+        if (Role.Length == 0 && IsTyped(nameof(Role)))
+        {
+            End(KvValueException.InvalidArgument("The list of roles is empty."), null);
         }
 
         ForEach(UserName, user => ForEach(Role, role => Change(user, role)));

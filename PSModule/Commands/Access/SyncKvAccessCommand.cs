@@ -50,7 +50,7 @@ public sealed class SyncKvAccessCommand : KvClusterCommandBase
         var cluster = Send(static (client, call) => client.ReadPolicyAsync(call));
         var wanted = new AccessFileReader(cluster.Policy, Delete).Read(path);
         var plan = new AccessPlan(cluster.Policy, wanted, Delete);
-        if (plan.FindLockout(FindCallers(cluster)) is { } lockout)
+        if (FindLockout(plan, cluster) is { } lockout)
         {
             throw KeyFile.Invalid(Printable.Line($"{path} was not applied, because {lockout}."));
         }
@@ -82,28 +82,29 @@ public sealed class SyncKvAccessCommand : KvClusterCommandBase
     private void Emit(AccessPlan plan) =>
         plan.Steps.ForEach(step => WriteObject(new KvAccessDifference(step)));
 
-    /// <summary>etcd does not say who the caller is. If the login does not show it either, the caller may be
-    /// any user with the role root.</summary>
-    private IEnumerable<string> FindCallers(ClusterPolicy cluster)
+    private string? FindLockout(AccessPlan plan, ClusterPolicy cluster)
     {
-        if (!cluster.Status.Enabled)
-        {
-            return [];
-        }
-
         try
         {
             var own =
                 Send(static (client, call) => new SecurityClient(client.Core, call).ListAccessAsync(null));
-            return [own.Caller];
+            return plan.FindLockout(own.IsOpen ? [] : [own.Caller]);
         }
         catch (KvException failure) when (failure.Code == KvStatusCode.Unimplemented)
         {
-            return Used.Client.Options.CallerName is { } name
-                ? [name]
-                : cluster.Policy.Users.Keys.Where(user => cluster.Policy.Holds(user, AccessPolicy.Root));
+            // Unlike Kv, etcd enables authentication even if nobody knows the password of root.
+            return plan.AddsRoot
+                ? "root would have no password. On etcd, first create root with New-KvUser"
+                : plan.FindLockout(cluster.Status.Enabled ? PossibleCallers(cluster.Policy) : []);
         }
     }
+
+    /// <summary>etcd does not report who the caller is. If the login does not show it either, the caller may
+    /// be any user with the role root.</summary>
+    private IEnumerable<string> PossibleCallers(AccessPolicy policy) =>
+        Used.Client.Options.CallerName is { } name
+        ? [name]
+        : policy.Users.Keys.Where(user => policy.Holds(user, AccessPolicy.Root));
 
     private void Apply(AccessPlan plan, ClusterPolicy before, AccessPolicy wanted)
     {
@@ -113,7 +114,7 @@ public sealed class SyncKvAccessCommand : KvClusterCommandBase
         }
 
         RunSteps(plan.Steps);
-        if (plan.Steps.Contains(new(Adds: true, AccessPolicy.Root, Role: null)))
+        if (plan.AddsRoot)
         {
             WriteWarning(
                 "The new user root has no password. Set one with Set-KvUser before Enable-KvAuthentication.");

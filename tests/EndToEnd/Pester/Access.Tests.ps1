@@ -28,6 +28,7 @@ Describe 'Roles and users' {
         (Get-KvUser piped).Role | Should -BeExactly one, two
         { Get-KvRole one | Grant-KvRole piped } | Should-FailOnce KvParameterConflict
         Get-KvUser piped | Revoke-KvRole
+        Get-KvUser piped | Revoke-KvRole
         (Get-KvUser piped).Role | Should -BeNullOrEmpty
     }
 

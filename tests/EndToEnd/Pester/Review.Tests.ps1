@@ -69,6 +69,14 @@ Describe 'A security review' -Tag Extended {
         (Get-KvAuditEvent -UserName ben -Since $found[1].Time -WarningAction SilentlyContinue).Action | Should -BeExactly Write, Read
     }
 
+    It 'does not answer a mistyped name with nobody' {
+        { Get-KvAccess shop } | Should -Throw "*For the folder, write 'shop/'*"
+        { Get-KvAuditEvent shop -WarningAction SilentlyContinue } | Should -Throw "*For the folder, write 'shop/'*"
+        { Get-KvAuditEvent -Until 24 } | Should-FailOnce KvArgumentInvalid
+        $null = Get-KvAuditEvent kv:/shop/db/host -UserName Anna -WarningVariable doubts -WarningAction SilentlyContinue
+        "$doubts" | Should -BeLike "*does not exist now*No call of 'Anna' matches*"
+    }
+
     It 'finds who has read a secret, also through a copy' {
         Set-KvKey shop/token (ConvertTo-Password s)
         Copy-KvKey shop/token shop/copy -Connection $anna
@@ -108,5 +116,15 @@ Describe 'A security review' -Tag Extended {
             Should -BeExactly 'audit-log-reads: true review-n1 review-n2', 'audit-log-reads: false review-n3'
         $null = Get-KvAuditEvent shop/ -WarningVariable gaps -WarningAction SilentlyContinue
         "$gaps" | Should -BeLike '*not logged on review-n3*review-n3 may be incomplete: the log shows no clean stop*'
+    }
+
+    It 'names a run of a member without its audit log' {
+        foreach ($log in '--audit-log=', '--audit-log=auto') {
+            Stop-KvNode review-n3
+            Start-KvNode review-n3 -ArgumentList $log
+        }
+        $null = Wait-SpecSuccess { Get-KvSetting }
+        $null = Get-KvAuditEvent shop/ -WarningVariable gaps -WarningAction SilentlyContinue
+        "$gaps" | Should -BeLike '*review-n3 may be incomplete: calls between * may not have been logged*'
     }
 }

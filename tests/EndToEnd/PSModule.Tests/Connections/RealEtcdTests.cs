@@ -65,6 +65,10 @@ public abstract class RealEtcdTests : IAsyncLifetime, IDisposable
     {
         using var node = await TestCluster.StartAsync(1, "--bcrypt-cost=4");
         using AccessServer etcd = new(_client), kv = new(node.Endpoints);
+        var file = Path.Combine(node.Directory, "access.yaml");
+        await File.WriteAllTextAsync(file, "users: { root: [root] }");
+        var refusal = Assert.Single(_shell.Run("Sync-KvAccess $a", file).Errors);
+        Assert.Contains("root would have no password", $"{refusal}", StringComparison.Ordinal);
         await etcd.EnableAsync();
         await kv.EnableAsync();
         var random = new Random(TestSeed.Value);

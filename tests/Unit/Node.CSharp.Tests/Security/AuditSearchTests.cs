@@ -68,6 +68,7 @@ public sealed class AuditSearchTests : IDisposable
     [InlineData(1, "", Put, Put, Put)]
     [InlineData(0, "no clean stop between 2027-01-08 12:01:00Z and 2027-01-08 12:02:00Z", Begin, Put, Start)]
     [InlineData(3, "", Begin, Put, Start, Put)]
+    [InlineData(0, "may not have been logged", Begin, Stop, Start + """ ,"new":true """)]
     [InlineData(0, "7 lines before", Begin, """ "dropped_lines":7 """, Put)]
     [InlineData(0, "lines before 2027-01-08 12:02:00Z are damaged", Begin, """ "rpc":"etcd """, Put)]
     [InlineData(
