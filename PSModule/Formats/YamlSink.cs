@@ -85,7 +85,8 @@ internal static class YamlSink
                 yaml.Emit(new MappingEnd());
                 break;
             default:
-                var style = part is string[] ? SequenceStyle.Flow : SequenceStyle.Block;
+                var isOneLine = part is string[];
+                var style = isOneLine ? SequenceStyle.Flow : SequenceStyle.Block;
                 yaml.Emit(new SequenceStart(AnchorName.Empty, TagName.Empty, true, style));
                 foreach (var item in (IEnumerable<object>)part)
                 {

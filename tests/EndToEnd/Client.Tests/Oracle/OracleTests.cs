@@ -21,7 +21,7 @@ public sealed class OracleTests(OracleTests.Releases releases, ITestOutputHelper
             "A generated config file lacked the backends that were registered with a time to live.",
         ["An imported or synced value is permanent"] =
             "A value that replaced an expiring key vanished later, or was skipped.",
-        ["Test-Path is true only for a key that it has seen"] =
+        ["Test-Path ends the script if it cannot check a key"] =
             "With -ErrorAction, it was true for a missing key after any failure.",
         ["An undo reverts the whole command"] =
             "It reverted only the last revision of a pipeline, and reported success.",

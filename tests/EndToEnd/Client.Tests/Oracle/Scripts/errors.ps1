@@ -118,7 +118,7 @@ try { Get-KvKey flag -Connection $own -ErrorAction SilentlyContinue; Set-KvKey o
 catch { Set-KvKey out outage }
 
 ## test a path in an outage
-# exception: Test-Path is true only for a key that it has seen
+# exception: Test-Path ends the script if it cannot check a key
 # differs: out
 New-KvCluster own -Count 1 | Start-KvNode
 $null = Connect-KvCluster own -NoDefault -Drive own -OperationTimeoutSeconds 2
