@@ -17,9 +17,10 @@ namespace Kv.PowerShell.Client;
 /// <param name="call">The context of the requests; each request has the full time limit.</param>
 /// <param name="rowsMax">The maximum number of keys in a transaction.</param>
 /// <param name="timeLimit">How long to wait for a full transaction; by default, only while a request is in progress.</param>
-/// <param name="stopsAtFailure">Whether to stop writing after a failure until it is taken.</param>
+/// <param name="endsCommand">Whether the command will end at a failure, so that no later key may be written.
+/// After any other failure the queue continues, because later requests wait only for a running queue.</param>
 internal sealed class WriteQueue(
-    KvClient client, KvCall call, int rowsMax, TimeSpan timeLimit, bool stopsAtFailure)
+    KvClient client, KvCall call, int rowsMax, TimeSpan timeLimit, Func<KvException, bool> endsCommand)
 {
     /// <summary>The maximum number of operations in a transaction with etcd's default settings.</summary>
     public const int RowsDefault = 128;
@@ -87,6 +88,15 @@ internal sealed class WriteQueue(
             _isHalted = false;
             Start();
             return false;
+        }
+    }
+
+    /// <summary>Returns the first failure that should have ended the command, or null.</summary>
+    public KvException? FindFailure()
+    {
+        lock (_gate)
+        {
+            return _failures.Select(static one => one.Failure).FirstOrDefault(endsCommand);
         }
     }
 
@@ -216,7 +226,7 @@ internal sealed class WriteQueue(
             else
             {
                 _failures.Enqueue((part, failure));
-                _isHalted = stopsAtFailure || failure.EndsCommand;
+                _isHalted = endsCommand(failure) || failure.EndsCommand;
             }
         }
     }

@@ -53,7 +53,8 @@ internal static class ColumnText
     public static object? State(PSObject owner, string property)
     {
         var state = owner.Properties[property]?.Value;
-        return HasColors && Colors.TryGetValue($"{state}", out var color) ? color + state + Reset : state;
+        var text = $"{state}";
+        return HasColors && Colors.TryGetValue(text, out var color) ? new ColoredText(text, color) : state;
     }
 
     /// <summary>Returns an array whose text is its items.</summary>
@@ -75,6 +76,12 @@ internal static class ColumnText
         IEnumerable items => string.Join(", ", items.Cast<object?>().Select(Line)),
         _ => Printable.Line(value.ToString()),
     };
+
+    /// <summary>Only a table shows the color. A job or Export-Clixml stores the plain text.</summary>
+    private sealed class ColoredText(string text, string color) : PSObject(text)
+    {
+        public override string ToString() => color + BaseObject + Reset;
+    }
 
     private sealed class ItemList(object[] items) : PSObject(items)
     {

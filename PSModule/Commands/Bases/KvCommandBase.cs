@@ -59,6 +59,10 @@ public abstract class KvCommandBase : PSCmdlet, IDisposable
     /// <summary>False if PowerShell discards the verbose and debug messages of this command.</summary>
     internal bool ShowsDetails => Shows("Verbose", "VerbosePreference") || Shows("Debug", "DebugPreference");
 
+    /// <summary>True if the caller's preference makes even an absent key end the command.</summary>
+    private protected bool StopsAtExpectedErrors =>
+        (_errorAction ?? Engine.ErrorActionOf(this)) is ActionPreference.Stop or ActionPreference.Inquire;
+
     /// <summary>True if the cmdlet of this class writes keys or files.</summary>
     internal static bool Writes(Type cmdlet)
     {

@@ -52,6 +52,11 @@ internal sealed class PipedWrites : IDisposable
         if (!_command.Stop.IsCancellationRequested)
         {
             _queue.Flush();
+            if (_queue.FindFailure() is { } failure)
+            {
+                // After break or throw in an earlier command, the pipeline has no error stream.
+                _command.Host.UI.WriteErrorLine($"Not all piped keys were written: {failure.Message}");
+            }
         }
 
         _session.Remove(_queue);

@@ -107,8 +107,13 @@ public sealed class RemoveKvKeyCommand : KeySelectionCommandBase, ICommented
             _queue?.Complete();
             _queue?.Dispose();
             var (call, isPiped) = (NewCall(GivenTimeout ?? Used.OperationTimeout), IsPiped(nameof(Key)));
-            WriteQueue queue =
-                new(Used.Client, call, WriteQueue.RowsDefault, TimeSpan.Zero, stopsAtFailure: true);
+            var (stops, stopsIfAbsent) = (!ToleratesErrors, StopsAtExpectedErrors);
+            var queue = new WriteQueue(
+                Used.Client,
+                call,
+                WriteQueue.RowsDefault,
+                TimeSpan.Zero,
+                failure => failure.ErrorId == KvErrorId.KeyNotFound ? stopsIfAbsent : stops);
             _queuedFor = Used;
             _queue = new(this, Session, queue, (failure, key) => Report(
                 failure.ErrorId == KvErrorId.KeyNotFound ? Absent(key, isPiped) : failure,

@@ -139,12 +139,13 @@ public sealed class SetKvKeyCommand : KvConnectedCommandBase, ICommented
         if (MyInvocation.ExpectingInput && !IsGuarded && !PassThru && Batch != 1)
         {
             _call = NewCall(GivenTimeout ?? Used.OperationTimeout);
+            var stops = !ToleratesErrors;
             var queue = new WriteQueue(
                 Used.Client,
                 _call,
                 Batch > 0 ? Batch : WriteQueue.RowsDefault,
                 Batch > 0 ? WriteQueue.TimeLimit : System.TimeSpan.Zero,
-                stopsAtFailure: !ToleratesErrors);
+                _ => stops);
             _queue = new(
                 this, Session, queue, (failure, key) => Report(WithAdvice(failure), KvText.Decode(key)));
         }

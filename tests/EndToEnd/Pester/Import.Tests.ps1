@@ -21,6 +21,10 @@ Describe 'An import' {
         Invoke-Imported "$getFolder; @(Get-Module Vault -All).Count" | Should -Be Kv, 0
     }
 
+    It 'adds no verbose lines of its own' -Tag Extended {
+        Invoke-Shell "`$VerbosePreference = 'Continue'; Import-Module '$module/Kv.psd1' -Verbose:`$false 4>&1" | Should -Not -Match 'cmdlet'
+    }
+
     It 'loads the precompiled code for this platform, which finds the help and the libraries' -Tag Linux {
         $processor = "$([Runtime.InteropServices.RuntimeInformation]::ProcessArchitecture)".ToLowerInvariant()
         Add-Copy ($platform = "net$([Environment]::Version.Major)-linux-$processor")

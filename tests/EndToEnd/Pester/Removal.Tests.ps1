@@ -77,6 +77,17 @@ Describe 'Removing piped keys' {
         Get-KvKey piped/ -Prefix -CountOnly | Should -Be 0
     }
 
+    It 'keeps the order of writes after an absent key' {
+        & { 'piped/none', 'piped/1'; Set-KvKey piped/1 new } | Remove-KvKey -ErrorAction Ignore
+        (Get-KvKey piped/1).Value | Should -BeExactly new
+    }
+
+    It 'removes the keys that it has received before a break' {
+        $ErrorActionPreference = 'SilentlyContinue'
+        do { 'piped/none', 'piped/1', 'end' | ForEach-Object { if ($_ -eq 'end') { break }; $_ } | Remove-KvKey } while ($false)
+        Test-KvKey piped/1 | Should -BeFalse -ErrorAction Stop
+    }
+
     It 'removes no key after an absent one with -ErrorAction Stop' {
         { $names[0..99] + 'piped/none' + $names[100..299] | Remove-KvKey -ErrorAction Stop } | Should -Throw -ErrorId 'KvKeyNotFound*'
         (Get-KvKey piped/ -Prefix).Key | Sort-Object | Should -Be ($names[100..299] | Sort-Object)

@@ -161,3 +161,10 @@ Describe 'A long value that differs at its end' {
         $difference.AfterText | Should -Be "...$('x' * 20)new"
     }
 }
+
+Describe 'An object from a job' {
+    It 'has no colors in its properties' {
+        $copy = [Management.Automation.PSSerializer]::Deserialize([Management.Automation.PSSerializer]::Serialize((Get-KvClusterStatus)))
+        "$($copy | ConvertTo-Csv)" | Should -Not -Match '\x1b'
+    }
+}

@@ -60,7 +60,7 @@ Describe 'The views' {
     It 'color states from PowerShell 7.4 on' {
         $expected = if ($PSVersionTable.PSVersion -ge [version] '7.4') { "$([char] 27)[32mHealthy$([char] 27)[0m" } else { 'Healthy' }
         $status = New-Sample Kv.PowerShell.Model.KvClusterStatus
-        "$($status.HealthText)" | Should -BeExactly $expected
+        $status.HealthText.psobject.ToString() | Should -BeExactly $expected
     }
 
     It 'contain no scripts, which would fail in Constrained Language Mode' {
