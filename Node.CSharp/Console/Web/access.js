@@ -28,5 +28,5 @@ async function showAccess(range, signal) {
   ]);
   openDialog('Who may read or write',
     [make('p', null, showInterval(range)), table('Permissions', ['User', 'May', 'Through the role', 'Permission for'], rows)],
-    close => [make('button', { onclick: close }, 'Close')], signal);
+    close => [make('button', { onclick: close }, 'Close')], signal).classList.add('wide');
 }

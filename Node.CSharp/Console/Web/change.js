@@ -245,7 +245,8 @@ export function explain(error) {
     return error.message;
   }
 
-  if (error.code === permissionDenied) {
+  // etcd's text names no cause. Kv's own refusals do, so they are shown.
+  if (error.code === permissionDenied && error.reason.includes('permission denied')) {
     return `${user() ?? 'You'} does not have permission to do this.`;
   }
 

@@ -24,7 +24,9 @@ export async function showChange(folder, revision, rights, signal) {
   const more = make('button', { onclick: readMore }, 'Show more keys');
   let next = null;
   add(first);
-  const mayUndo = change && first.keys.every(written => rights.mayChange(atob(written.key)));
+  // The node refuses to undo a change of only expiring keys, such as a program's registration.
+  const isExpiring = !next && first.keys.every(({ before, after }) => (before ?? after).lease && (after ?? before).lease);
+  const mayUndo = change && !isExpiring && first.keys.every(written => rights.mayChange(atob(written.key)));
   const content = change
     ? [make('p', { class: 'record' }, showRecord(change)), make('div', { class: 'planned' }, list, more), picker.element]
     : make('p', null, `This revision has changed no keys${folder && ` in “${label(folder)}”`} that you may read, `

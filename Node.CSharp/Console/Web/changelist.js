@@ -86,10 +86,12 @@ export function makeChangeList(folder, { after, upTo }, onpick, signal) {
     const isCompacted = next === 0 && answer.compactRevision > Math.max(after, 1);
     setText(said, isCompacted ? `The history up to revision ${answer.compactRevision} has been compacted.`
       : changes.size === 0 ? 'There are no changes.' : '');
-    updateTable(list, [...changes.values()].map(drawRow));
+    const unread = Math.max(next, answer.compactRevision);
+    updateTable(list, [...changes.values()].map(change => drawRow(change, unread)));
   }
 
-  function drawRow(change) {
+  /** The revisions up to "unread" are not loaded or compacted, and may belong to the change. */
+  function drawRow(change, unread) {
     const { revision, first, user, principal, comment, undoes, count } = change;
     return {
       id: revision,
@@ -98,7 +100,7 @@ export function makeChangeList(folder, { after, upTo }, onpick, signal) {
         showTime(change),
         showAuthor({ user, principal }),
         [undoes > 0 && [make('span', { class: 'badge' }, 'undo'), ' '], labelled(fromText(comment))],
-        `${first <= next ? 'at least ' : ''}${count.toLocaleString('en')}`,
+        `${first <= unread ? 'at least ' : ''}${count.toLocaleString('en')}`,
       ],
     };
   }

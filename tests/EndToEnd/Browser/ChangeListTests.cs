@@ -92,6 +92,38 @@ public sealed class ChangeListTests(Store store) : IClassFixture<Store>
     }
 
     [Fact]
+    public async Task A_command_whose_beginning_is_compacted_has_at_least_its_remaining_keys()
+    {
+        await store.PutAsync("cut/0", "");
+        var first = await store.RevisionAsync();
+        using var command = new JsonClient(store.Url);
+        command.UseHeader("kv-change", $"continues={first}");
+        for (var i = 1; i < 5; i++)
+        {
+            await command.PostAsync("/v3/kv/put", $$"""{"key":"{{JsonClient.Base64($"cut/{i}")}}"}""");
+        }
+
+        await store.CallAsync("/v3/kv/compaction", new() { ["revision"] = first + 1 });
+        await Chromium.VisitAsync(
+            store.Page("keys?folder=cut/"),
+            page => Expect(page.Column("Keys")).ToHaveTextAsync(["at least 3"]));
+    }
+
+    [Fact]
+    public async Task A_change_of_only_expiring_keys_offers_no_undo()
+    {
+        await store.CallAsync("/v3/lease/grant", new() { ["ID"] = 0x62, ["TTL"] = 6000 });
+        var key = JsonClient.Base64("live/a");
+        await store.CallAsync("/v3/kv/put", new() { ["key"] = key, ["lease"] = 0x62 });
+        var revision = await store.RevisionAsync();
+        await Chromium.VisitAsync(store.Page("keys?folder=live/"), async page =>
+        {
+            await page.PressButtonAsync($"Revision {revision}");
+            await Expect(page.Locator("dialog .buttons button")).ToHaveTextAsync(["Close"]);
+        });
+    }
+
+    [Fact]
     public async Task A_new_change_waits_for_a_click_so_that_no_row_moves()
     {
         await store.PutAsync("still/a", "1");

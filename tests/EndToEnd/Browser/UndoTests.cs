@@ -96,6 +96,23 @@ public sealed class UndoTests(Team team) : IClassFixture<Team>
     }
 
     [Fact]
+    public async Task An_undo_of_a_change_with_hidden_keys_says_why_it_is_refused()
+    {
+        var mixed = await team.ChangeAsync("root", "", "1", "app/mixed/a", "private/mixed");
+        await team.VisitAsync(
+            "anna",
+            0,
+            "keys?folder=app/mixed/",
+            async page =>
+            {
+                await ReviewUndoAsync(page, mixed);
+                await Expect(page.Locator("dialog .fault"))
+                    .ToContainTextAsync("it has also changed keys that the user may not read");
+            },
+            "status of 403");
+    }
+
+    [Fact]
     public async Task A_restore_names_the_later_changes_and_their_authors()
     {
         var past = await team.ChangeAsync("root", "", "good", "app/later/a", "app/later/b", "app/later/c");
