@@ -12,6 +12,7 @@ public sealed class SecurityTests
     {
         using var cluster = await TestCluster.StartAsync(3, "--audit-log=auto", "--bcrypt-cost=4");
         var (first, last) = (cluster.Nodes[0], cluster.Nodes[2]);
+        var leader = await cluster.LeaderAsync();
         string[] setup =
         [
             "user add root:p", "user add anna:p", "role add shop",
@@ -45,7 +46,6 @@ public sealed class SecurityTests
         Assert.Equal(new(0, "Password updated\n", ""), changed);
         Assert.Equal(0, (await RunAsync(first, "anna:new", "get shop/a")).ExitCode);
 
-        var leader = await cluster.LeaderAsync();
         var follower = cluster.Nodes.First(node => node != leader);
         follower.Kill();
         var partial = await RunAsync(leader, "root:p", "audit");
