@@ -82,7 +82,7 @@ internal sealed partial class ServerWatchStream
         request.StartRevision < 0 ? EtcdErrors.Compacted.Message
         : range.IsEmpty ? "mvcc: watcher range is empty"
         : request.WatchId != 0 && IsTaken(request.WatchId)
-            ? "mvcc: duplicate watch ID provided on the ServerWatchStream"
+            ? "mvcc: duplicate watch ID provided on the WatchStream"
             : null;
 
     private bool TryReserve(in WatchRange range)

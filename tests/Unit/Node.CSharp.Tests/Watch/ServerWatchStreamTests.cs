@@ -79,7 +79,7 @@ public sealed class ServerWatchStreamTests
 
         Assert.True(refused.Canceled);
         Assert.Equal(-1, refused.WatchId);
-        Assert.Equal("mvcc: duplicate watch ID provided on the ServerWatchStream", refused.CancelReason);
+        Assert.Equal("mvcc: duplicate watch ID provided on the WatchStream", refused.CancelReason);
     }
 
     [Fact]
@@ -186,7 +186,7 @@ public sealed class ServerWatchStreamTests
         var canceled = await session.NextAsync();
         var free = await session.CreateAsync("k", more: create => create.WatchId = 1);
 
-        Assert.Equal("mvcc: duplicate watch ID provided on the ServerWatchStream", again.CancelReason);
+        Assert.Equal("mvcc: duplicate watch ID provided on the WatchStream", again.CancelReason);
         Assert.Equal([0L, 2], others.Select(other => other.WatchId));
         Assert.Equal((true, 1L), (canceled.Canceled, canceled.WatchId));
         Assert.Equal((false, 1L), (free.Canceled, free.WatchId));
