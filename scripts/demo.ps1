@@ -34,7 +34,7 @@ try {
     Grant-KvRole -Role root -UserName root
     New-KvUser anna $secret | Out-Null
     New-KvRole app | Out-Null
-    Grant-KvPermission -Role app -Key app/ -Access ReadWrite -Prefix
+    Grant-KvPermission -Role app -Prefix app/ -Access ReadWrite
     Grant-KvRole -Role app -UserName anna
     Enable-KvAuthentication -Confirm:$false
     $root = $nodes | Connect-KvCluster -Credential ([pscredential]::new('root', $secret)) -NoDefault
@@ -45,12 +45,12 @@ try {
     Step 'Write keys, and read earlier values'
     1..5 | ForEach-Object { Set-KvKey "app/job/$_" "queued" }
     $before = (Set-KvKey app/job/1 running -PassThru).ModRevision - 1
-    Get-KvKey app/job/ -Prefix | Out-Host
+    Get-KvKey -Prefix app/job/ | Out-Host
     Get-KvKey app/job/1 -Revision $before | Out-Host
     Get-KvKeyHistory app/job/1 | Out-Host
 
     Step 'Watch all further changes in a job'
-    $job = Watch-KvKey app/ -Prefix -First 4 -AsJob
+    $job = Watch-KvKey -Prefix app/ -First 4 -AsJob
 
     Step 'Attach a key to a lease: it is deleted when the lease ends'
     $lease = New-KvLease 60
@@ -76,7 +76,7 @@ try {
     $copy | Restore-KvSnapshot "$Path/demo.db" -Confirm:$false
     $copy | Start-KvNode -PassThru | Out-Host
     $anna = $copy | Connect-KvCluster -Credential ([pscredential]::new('anna', $secret)) -NoDefault
-    Get-KvKey app/ -Prefix -Connection $anna | Out-Host
+    Get-KvKey -Prefix app/ -Connection $anna | Out-Host
 
     Step 'Kill the leader'
     (Get-KvMember -Connection $root | Where-Object IsLeader).Name | ForEach-Object { Stop-KvNode $_ -Path "$Path/demo" -Force }
