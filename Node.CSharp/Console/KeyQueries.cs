@@ -61,16 +61,20 @@ internal sealed class KeyQueries(
     /// <returns>Null if the path is unknown.</returns>
     public Task? TryServe(HttpContext context, string path) => path switch
     {
-        "api/folder" => ServeAsync(context, KeyQueriesJson.Default.FolderQuery, Folder, KeyQueriesJson.Default.FolderAnswer),
-        "api/search" => ServeAsync(context, KeyQueriesJson.Default.SearchQuery, SearchAsync, KeyQueriesJson.Default.FolderAnswer),
-        "api/changes" => ServeAsync(context, KeyQueriesJson.Default.ChangesQuery, Changes, KeyQueriesJson.Default.ChangesAnswer),
+        "api/folder" => ServeAsync(
+            context, KeyQueriesJson.Default.FolderQuery, Folder, KeyQueriesJson.Default.FolderAnswer),
+        "api/search" => ServeAsync(
+            context, KeyQueriesJson.Default.SearchQuery, SearchAsync, KeyQueriesJson.Default.FolderAnswer),
+        "api/changes" => ServeAsync(
+            context, KeyQueriesJson.Default.ChangesQuery, Changes, KeyQueriesJson.Default.ChangesAnswer),
         "api/history" => ServeAsync(
             context, KeyQueriesJson.Default.HistoryQuery, HistoryAsync,
             KeyQueriesJson.Default.HistoryAnswer),
         "api/change" => ServeAsync(
             context, KeyQueriesJson.Default.ChangeKeysQuery, ChangeKeysAsync,
             KeyQueriesJson.Default.ChangeKeysAnswer),
-        "api/queues" => ServeAsync(context, KeyQueriesJson.Default.QueuesQuery, QueuesAsync, KeyQueriesJson.Default.QueuesAnswer),
+        "api/queues" => ServeAsync(
+            context, KeyQueriesJson.Default.QueuesQuery, QueuesAsync, KeyQueriesJson.Default.QueuesAnswer),
         "api/tasks" => ServeAsync(
             context, KeyQueriesJson.Default.TasksQuery, TasksAsync,
             KeyQueriesJson.Default.TasksAnswer),
@@ -170,7 +174,8 @@ internal sealed class KeyQueries(
 
     /// <summary>Returns the parts of a range that the caller may read.</summary>
     /// <exception cref="EtcdException">The caller may not read any key in the range.</exception>
-    private static (ReadOnlyMemory<byte> Key, ReadOnlyMemory<byte> RangeEnd)[] Readable(StoreState state, Caller caller, KeyQuery query)
+    private static (ReadOnlyMemory<byte> Key, ReadOnlyMemory<byte> RangeEnd)[] Readable(
+        StoreState state, Caller caller, KeyQuery query)
     {
         var (error, parts) = state.Auth.ReadableParts(caller, query.Key, query.RangeEnd);
         StoreErrors.ThrowIfAny(error);
@@ -180,7 +185,8 @@ internal sealed class KeyQueries(
     /// <summary>Finds the keys that contain a text, ignoring case.</summary>
     private async ValueTask<FolderAnswer> SearchAsync(SearchQuery query, Caller caller, CallToken token)
     {
-        using var memory = query.InValues ? await loader.BeginStreamAsync(ResponseLoader.ScanBytes, recipient: null, token) : null;
+        using var memory = query.InValues
+            ? await loader.BeginStreamAsync(ResponseLoader.ScanBytes, recipient: null, token) : null;
         var state = store.State;
         var limit = Math.Clamp(query.Limit, 1, ItemsMax);
         var text = new TextSearch(query.Text);
@@ -318,7 +324,8 @@ internal sealed class KeyQueries(
         key.SequenceCompareTo(start) >= 0 && (end is [0] || key.SequenceCompareTo(end) < 0);
 
     private Task ServeAsync<TQuery, TAnswer>(
-        HttpContext context, JsonTypeInfo<TQuery> queries, Func<TQuery, Caller, TAnswer> answer, JsonTypeInfo<TAnswer> answers)
+        HttpContext context, JsonTypeInfo<TQuery> queries,
+        Func<TQuery, Caller, TAnswer> answer, JsonTypeInfo<TAnswer> answers)
         where TQuery : KeyQuery =>
         ServeAsync(context, queries, (query, caller, _) => new ValueTask<TAnswer>(answer(query, caller)), answers);
 
@@ -404,6 +411,7 @@ internal sealed class KeyQueries(
         context.Response.Headers.CacheControl = "no-store";
         var times = context.Request.Query["revisions"].ToString().Split(',').Take(TimesMax).Select(text =>
             long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var revision) ? revisions.TimeOf(revision) : null);
-        await TextResponses.JsonAsync(context.Response, JsonSerializer.Serialize(times.ToArray(), KeyQueriesJson.Default.NullableInt64Array));
+        await TextResponses.JsonAsync(
+            context.Response, JsonSerializer.Serialize(times.ToArray(), KeyQueriesJson.Default.NullableInt64Array));
     }
 }

@@ -59,7 +59,8 @@ internal sealed class NodeParts : IAsyncDisposable
             options, storage, _network, _peerClient, metrics, host, loggers.CreateLogger<NodeEngine>());
         // The console's pages use the JSON API.
         _stats = options.Console != NodeOptions.ConsoleOff && options.EnableGrpcGateway
-            ? new NodeStats(Engine.Context, Engine.Store, Engine.Raft, Engine.Leadership, Engine.Health, TimeProvider.System)
+            ? new NodeStats(
+                Engine.Context, Engine.Store, Engine.Raft, Engine.Leadership, Engine.Health, TimeProvider.System)
             : null;
         var barrier = new FaultBarrier("tasks", metrics, TimeProvider.System, LoggerOf(loggers));
         var tasks = new TaskMetrics(
@@ -128,7 +129,8 @@ internal sealed class NodeParts : IAsyncDisposable
         });
         var app = builder.Build();
         PeerEndpoints.Map(
-            app, PeerServerContext.Of(Engine, _network, peerOptions, metrics) with { Stats = _stats is { } stats ? stats.Read : null });
+            app,
+            PeerServerContext.Of(Engine, _network, peerOptions, metrics) with { Stats = _stats is { } stats ? stats.Read : null });
         return app;
     }
 
@@ -145,7 +147,9 @@ internal sealed class NodeParts : IAsyncDisposable
         if (_stats is { } stats)
         {
             builder.Services
-                .AddSingleton(new ClusterStats(Engine.Store, Engine.Context, Engine.Leadership, Engine.Health, Engine.Quota, stats, _peerClient, _network, Engine.Backups))
+                .AddSingleton(new ClusterStats(
+                    Engine.Store, Engine.Context, Engine.Leadership, Engine.Health, Engine.Quota,
+                    stats, _peerClient, _network, Engine.Backups))
                 .AddSingleton(new LeaderChange(Engine.Store, Engine.Leadership, Engine.Transfer, _peerClient))
                 .AddSingleton<KeyQueries>()
                 .AddSingleton<ConsoleHttp>();

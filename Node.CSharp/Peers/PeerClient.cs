@@ -18,7 +18,8 @@ namespace Kv.Node.Peers;
 /// <summary>Sends short requests to other members over HTTP, and searches for a cluster to join. Tries each URL in turn.</summary>
 /// <param name="options">The ids are 0 if this member does not have one yet.</param>
 /// <param name="shared">An HTTP client to share; null to create a new one.</param>
-internal sealed class PeerClient(PeerOptions options, HttpClient? shared = null) : IPeerRequests, IClusterSearch, IDisposable
+internal sealed class PeerClient(PeerOptions options, HttpClient? shared = null)
+    : IPeerRequests, IClusterSearch, IDisposable
 {
     /// <summary>Response timeout for a member that accepted the connection. It is long, because the member is running
     /// but may be busy.</summary>
@@ -100,7 +101,8 @@ internal sealed class PeerClient(PeerOptions options, HttpClient? shared = null)
         }
     }
 
-    private async Task<RemoteCluster?> FindClusterAsync(Uri url, TimeSpan timeLimit, Action<Uri, string> failed, CancellationToken token)
+    private async Task<RemoteCluster?> FindClusterAsync(
+        Uri url, TimeSpan timeLimit, Action<Uri, string> failed, CancellationToken token)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(token);
         var connected = Promise.New();

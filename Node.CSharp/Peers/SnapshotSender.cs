@@ -44,7 +44,8 @@ internal sealed class SnapshotSender(
                 (problem, var isLost) = await SendToAsync(
                     installSnapshot, state, values, known, peer, url, peerMetrics, either.Token);
                 if (problem.Length > 0 && known is not null && !isLost
-                    && await requests.AskAsync(peer, PeerCatalog.Position, NoQuery.Value, either.Token) is { Value: { IsBusy: false, Received: null } })
+                    && await requests.AskAsync(peer, PeerCatalog.Position, NoQuery.Value, either.Token)
+                        is { Value: { IsBusy: false, Received: null } })
                 {
                     // The peer has kept nothing, so it may lack one of the omitted values.
                     (problem, _) = await SendToAsync(
@@ -83,7 +84,8 @@ internal sealed class SnapshotSender(
     /// <summary>Returns the values that a peer has; null if it does not respond.</summary>
     private static async Task<KnownValues?> ValuesOfAsync(PeerClient requests, PeerAddress peer, CancellationToken token) =>
         await requests.AskAsync(peer, PeerCatalog.Capacity, NoQuery.Value, token) is { Value: { } capacity }
-            ? new(capacity.Revision, (await requests.AskAsync(peer, PeerCatalog.Position, NoQuery.Value, token)).Value?.Received)
+            ? new(
+                capacity.Revision, (await requests.AskAsync(peer, PeerCatalog.Position, NoQuery.Value, token)).Value?.Received)
             : null;
 
     /// <summary>False once the receiver would ignore the snapshot, or is no longer a member.</summary>

@@ -13,13 +13,16 @@ namespace Kv.Node.Api.Kv;
 /// are refused like in etcd, with an <see cref="EtcdException"/>.</summary>
 internal static class KvMessages
 {
-    private const uint ValueTag = (Common.Protos.PutRequest.ValueFieldNumber << 3) | (uint)WireFormat.WireType.LengthDelimited;
+    private const uint ValueTag =
+        (Common.Protos.PutRequest.ValueFieldNumber << 3) | (uint)WireFormat.WireType.LengthDelimited;
 
     public static Mvcc.RangeRequest ToCore(Common.Protos.RangeRequest request)
     {
         RequireKey(request.Key);
-        if (request.SortOrder is < Common.Protos.RangeRequest.Types.SortOrder.None or > Common.Protos.RangeRequest.Types.SortOrder.Descend
-            || request.SortTarget is < Common.Protos.RangeRequest.Types.SortTarget.Key or > Common.Protos.RangeRequest.Types.SortTarget.Value)
+        if (request.SortOrder is < Common.Protos.RangeRequest.Types.SortOrder.None
+                or > Common.Protos.RangeRequest.Types.SortOrder.Descend
+            || request.SortTarget is < Common.Protos.RangeRequest.Types.SortTarget.Key
+                or > Common.Protos.RangeRequest.Types.SortTarget.Value)
         {
             throw EtcdErrors.InvalidSortOption;
         }
@@ -112,7 +115,8 @@ internal static class KvMessages
 
     /// <summary>Returns the number of bytes that a put may add to the store. Like etcd's quota, it includes a fixed
     /// overhead.</summary>
-    public static long CostOf(Common.Protos.PutRequest request) => StoreQuota.PutOverhead + request.Key.Length + request.Value.Length;
+    public static long CostOf(Common.Protos.PutRequest request) =>
+        StoreQuota.PutOverhead + request.Key.Length + request.Value.Length;
 
     public static DeleteRequest ToCore(DeleteRangeRequest request)
     {

@@ -44,14 +44,17 @@ internal static class TxnMessages
     }
 
     /// <summary>Returns the number of bytes that a transaction may add to the store. Only the larger branch counts.</summary>
-    public static long CostOf(Common.Protos.TxnRequest request) => Math.Max(CostOf(request.Success), CostOf(request.Failure));
+    public static long CostOf(Common.Protos.TxnRequest request) =>
+        Math.Max(CostOf(request.Success), CostOf(request.Failure));
 
     /// <summary>True if the transaction writes nothing and need not be proposed. As in etcd, any nested transaction counts as a
     /// write.</summary>
-    public static bool IsReadOnly(Common.Protos.TxnRequest request) => AllRanges(request.Success) && AllRanges(request.Failure);
+    public static bool IsReadOnly(Common.Protos.TxnRequest request) =>
+        AllRanges(request.Success) && AllRanges(request.Failure);
 
     /// <summary>True if all ranges of a read-only transaction accept local data.</summary>
-    public static bool IsSerializable(Common.Protos.TxnRequest request) => AllSerializable(request.Success) && AllSerializable(request.Failure);
+    public static bool IsSerializable(Common.Protos.TxnRequest request) =>
+        AllSerializable(request.Success) && AllSerializable(request.Failure);
 
     /// <summary>True if the transaction has only a few operations on single keys. One that writes may also
     /// read the first key of an interval, as a lock does, because the applier chooses the thread for
@@ -101,8 +104,10 @@ internal static class TxnMessages
         }
 
         // etcd accepts unknown enum values and then skips the comparison. A condition must never be ignored.
-        if (compare.Result is < Common.Protos.Compare.Types.CompareResult.Equal or > Common.Protos.Compare.Types.CompareResult.NotEqual
-            || compare.Target is < Common.Protos.Compare.Types.CompareTarget.Version or > Common.Protos.Compare.Types.CompareTarget.Lease)
+        if (compare.Result is < Common.Protos.Compare.Types.CompareResult.Equal
+                or > Common.Protos.Compare.Types.CompareResult.NotEqual
+            || compare.Target is < Common.Protos.Compare.Types.CompareTarget.Version
+                or > Common.Protos.Compare.Types.CompareTarget.Lease)
         {
             throw new EtcdException(StatusCode.InvalidArgument, "etcdserver: invalid compare");
         }

@@ -58,7 +58,8 @@ internal abstract class Client(World world, History history, int number)
 
     /// <summary>Makes a call that the checkers verify. Some clients send a timeout, like gRPC clients; the others
     /// cancel when they give up. A request that has not been appended by then must never be.</summary>
-    private async Task<Answer<T>> DoAsync<T>(SimMember member, IMessage request, Func<NodeServices, CallToken, Task<T>> query)
+    private async Task<Answer<T>> DoAsync<T>(
+        SimMember member, IMessage request, Func<NodeServices, CallToken, Task<T>> query)
         where T : class, IMessage
     {
         var timeLimit = NextTimeout();
@@ -68,7 +69,9 @@ internal abstract class Client(World world, History history, int number)
         var answer = await AskAsync(
             member,
             services => query(
-                services, sendsTimeout ? services.Engine.Store.TokenWithin(TimeSpan.FromTicks(timeLimit), default) : new CallToken(gone.Token)),
+                services, sendsTimeout
+                    ? services.Engine.Store.TokenWithin(TimeSpan.FromTicks(timeLimit), default)
+                    : new CallToken(gone.Token)),
             timeLimit);
         if (answer.Kind == AnswerKind.Silence && !sendsTimeout)
         {

@@ -20,10 +20,12 @@ public sealed class HashFetcherTests
         // Like etcd 3.5, which does not report the revision of the hash, and returns an outdated hash for the newest revision.
         Task<HashAnswer> Answer(long revision) => Task.FromResult(
             revision > Newest ? Future
-            : new HashAnswer(new EtcdHashAnswer(new EtcdAnswerHeader(1, 0, Newest, 2), (uint)revision, -1, 0), IsFuture: false));
+            : new HashAnswer(
+                new EtcdHashAnswer(new EtcdAnswerHeader(1, 0, Newest, 2), (uint)revision, -1, 0), IsFuture: false));
 
         Assert.Equal(
-            new KeySpaceHash((uint)answered, -1, answered), await HashFetcher.AskAsync(Answer, asked, TimeProvider.System, default));
+            new KeySpaceHash((uint)answered, -1, answered),
+            await HashFetcher.AskAsync(Answer, asked, TimeProvider.System, default));
     }
 
     [Fact]
@@ -32,7 +34,8 @@ public sealed class HashFetcherTests
         var answers = new Queue<HashAnswer>([Future, Future, new(new EtcdHashAnswer(null, 9, 2, 7), IsFuture: false)]);
 
         Assert.Equal(
-            new KeySpaceHash(9, 2, 7), await HashFetcher.AskAsync(_ => Task.FromResult(answers.Dequeue()), 7, TimeProvider.System, default));
+            new KeySpaceHash(9, 2, 7),
+            await HashFetcher.AskAsync(_ => Task.FromResult(answers.Dequeue()), 7, TimeProvider.System, default));
     }
 
     [Theory]
@@ -45,5 +48,6 @@ public sealed class HashFetcherTests
 
     [Fact]
     public async Task No_answer_is_none() => Assert.Null(
-        await HashFetcher.AskAsync(_ => Task.FromResult(new HashAnswer(null, IsFuture: false)), 7, TimeProvider.System, default));
+        await HashFetcher.AskAsync(
+            _ => Task.FromResult(new HashAnswer(null, IsFuture: false)), 7, TimeProvider.System, default));
 }
