@@ -6,6 +6,7 @@ namespace Kv.Client.Tests;
 public sealed class PastKeyTests
 {
     [Fact]
+    [Trait("Tier", "extended")]
     public Task Kv_returns_the_past_until_it_is_compacted() => RunAsync(null);
 
     [Fact]

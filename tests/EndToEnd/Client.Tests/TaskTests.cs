@@ -25,6 +25,7 @@ public sealed class TaskTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Tier", "extended")]
     public async Task An_old_occurrence_runs_only_on_request_and_the_metrics_count_its_failure()
     {
         var rarely = new KvTaskOptions("0 0 29 2 +MON", "0 0 29 2 +SAT");
@@ -45,6 +46,7 @@ public sealed class TaskTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Tier", "extended")]
     public async Task A_run_that_exceeds_its_time_limit_is_canceled_and_has_failed()
     {
         var limited = new KvTaskOptions(_recent.Schedule) { TimeLimit = TimeSpan.FromSeconds(1) };

@@ -6,6 +6,7 @@ using Xunit;
 namespace Kv.Ctl.Tests;
 
 [Collection(OneByOne.Name)]
+[Trait("Tier", "extended")]
 public sealed class InputLimitTests(TwoStores servers) : IDisposable
 {
     private const string Zeros = "cat /dev/zero";
@@ -36,7 +37,6 @@ public sealed class InputLimitTests(TwoStores servers) : IDisposable
     }
 
     [Fact]
-    [Trait("Tier", "extended")]
     public async Task Too_many_watches_are_refused()
     {
         var input = string.Concat(Enumerable.Repeat("watch unused\n", 10_001));

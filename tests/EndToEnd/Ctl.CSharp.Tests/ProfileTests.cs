@@ -9,6 +9,7 @@ using Xunit;
 namespace Kv.Ctl.Tests;
 
 [Collection(OneByOne.Name)]
+[Trait("Tier", "extended")]
 public sealed class ProfileTests(TwoStores servers) : IDisposable
 {
     private const string WayOut = "import a new profile";
@@ -57,7 +58,6 @@ public sealed class ProfileTests(TwoStores servers) : IDisposable
     }
 
     [Fact]
-    [Trait("Tier", "extended")]
     [Trait("Needs", "linux")]
     public async Task Commands_follow_a_successor()
     {
@@ -88,7 +88,6 @@ public sealed class ProfileTests(TwoStores servers) : IDisposable
     }
 
     [Fact]
-    [Trait("Tier", "extended")]
     public async Task A_command_for_each_endpoint_leaves_out_the_replaced_cluster()
     {
         var id = await SaveAsync(servers.KvUrl, servers.KvUrl);
@@ -119,7 +118,6 @@ public sealed class ProfileTests(TwoStores servers) : IDisposable
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    [Trait("Tier", "extended")]
     public async Task The_check_needs_no_permission_and_is_repeated_for_a_new_connection(bool probeOpensIt)
     {
         using var cluster = TestCluster.Plan(1, "--bcrypt-cost=4");

@@ -7,6 +7,7 @@ namespace Kv.Ctl.Tests;
 /// <summary>Runs kvctl in a directory that has its own programs named echo, kvnode and local.</summary>
 [Collection(OneByOne.Name)]
 [Trait("Needs", "linux")]
+[Trait("Tier", "extended")]
 public sealed class ProgramSearchTests(TwoStores servers) : IDisposable
 {
     private readonly string _directory = Directory.CreateTempSubdirectory("kv-programs-").FullName;

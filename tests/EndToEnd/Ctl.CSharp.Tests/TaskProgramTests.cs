@@ -9,6 +9,7 @@ namespace Kv.Ctl.Tests;
 [Collection(OneByOne.Name)]
 [Trait("Needs", "linux")]
 [SupportedOSPlatform("linux")]
+[Trait("Tier", "extended")]
 public sealed class TaskProgramTests(TwoStores servers) : IDisposable
 {
     private static readonly string Schedule = $"--schedule={new RecentSchedule().Cron}";
@@ -68,7 +69,6 @@ public sealed class TaskProgramTests(TwoStores servers) : IDisposable
     }
 
     [Fact]
-    [Trait("Tier", "extended")]
     public async Task A_service_keeps_its_error_output_after_kvctl_has_ended()
     {
         const string Service = "while kill -0 $0 2>/dev/null; do sleep 0.1; done; "
@@ -79,7 +79,6 @@ public sealed class TaskProgramTests(TwoStores servers) : IDisposable
     }
 
     [Fact]
-    [Trait("Tier", "extended")]
     public async Task At_the_time_limit_the_program_gets_SIGTERM_and_a_stubborn_child_is_killed()
     {
         const string Script =

@@ -46,6 +46,7 @@ public sealed class TaskTests(TwoStores servers)
     [InlineData("--start-within=0", "true", 128, "between 1 second and 21 days")]
     [InlineData("--time-limit=720h", "true", 128, "between 1 second and 21 days")]
     [InlineData("--dry-run", "./missing.sh", 1, "not an executable file")]
+    [Trait("Tier", "extended")]
     public async Task A_mistake_is_named_before_anything_runs(
         string flag, string program, int code, string text)
     {
@@ -59,6 +60,7 @@ public sealed class TaskTests(TwoStores servers)
     }
 
     [Fact]
+    [Trait("Tier", "extended")]
     public async Task A_run_that_is_terminated_is_interrupted_even_if_its_program_exits_with_0()
     {
         using var process = KvCtl.Begin(
@@ -74,6 +76,7 @@ public sealed class TaskTests(TwoStores servers)
     }
 
     [Fact]
+    [Trait("Tier", "extended")]
     public async Task A_new_task_runs_an_old_or_late_occurrence_only_on_request()
     {
         string[] old = ["run", "leap", "--schedule=0 0 29 2 +MON", "--schedule=0 0 29 2 +SAT"];
@@ -93,6 +96,7 @@ public sealed class TaskTests(TwoStores servers)
     }
 
     [Fact]
+    [Trait("Tier", "extended")]
     public async Task A_suspended_task_shows_its_comment_and_runs_after_it_is_resumed()
     {
         string[] print = ["--", "echo", "ran"];

@@ -18,7 +18,7 @@ BeforeAll {
 
 AfterAll { 'Sync-KvKey', 'Undo-KvChange' | ForEach-Object { $PSDefaultParameterValues.Remove("${_}:InformationAction") } }
 
-Describe 'A command with many keys' {
+Describe 'A command with many keys' -Tag Extended {
     BeforeEach {
         Remove-KvKey * -Force
         $file = New-Settings (1..300 | ForEach-Object { "k$_=1" })
@@ -255,7 +255,7 @@ Describe 'A plan' {
     }
 }
 
-Describe 'Sync-KvKey with piped keys' {
+Describe 'Sync-KvKey with piped keys' -Tag Extended {
     BeforeEach {
         Remove-KvKey * -Force
         $null = Import-KvKey (New-Settings 'a=1', 'b=1') -Prefix app/
@@ -294,7 +294,7 @@ Describe 'Sync-KvKey with piped keys' {
     }
 }
 
-Describe 'The table of differences' {
+Describe 'The table of differences' -Tag Extended {
     It 'masks <Key> = <Value>: <IsMasked>' -ForEach @(
         @{ Key = 'db/Password'; Value = 'hunter2'; IsMasked = $true }
         @{ Key = 'STRIPE_API_KEY'; Value = 'hunter2'; IsMasked = $true }
@@ -344,7 +344,7 @@ Describe 'The table of differences' {
     }
 }
 
-Describe 'The records of changes' {
+Describe 'The records of changes' -Tag Extended {
     BeforeEach {
         $folder = "r$(Get-Revision)/"
         Set-KvKey "${folder}a" 1 -Comment "first $([char] 228)`nline"

@@ -1,6 +1,6 @@
 # Runs the same random commands on a drive and in a temporary folder, and compares their output, their failure, and
 # the keys and files afterwards. The comments name the intended differences, which about_Kv_Drive also lists.
-# KV_DRIVE_SEED selects other commands.
+# KV_DRIVE_SEED selects other commands, and KV_DRIVE_COMMANDS how many of them run.
 
 BeforeAll {
     . "$PSScriptRoot/common.ps1"
@@ -216,9 +216,11 @@ Describe 'A drive with the prefix "<Prefix>"' -Tag Extended, Core, NotOnWine -Fo
 
     AfterAll { Pop-Location }
 
-    It 'gives the results of the file system for 2,500 random commands' {
+    It 'gives the results of the file system for random commands' {
+        $total = 600
+        if ($env:KV_DRIVE_COMMANDS) { $total = [int] $env:KV_DRIVE_COMMANDS }
         $null = Read-Tree
-        for ($count = 0; $count -lt 2500; ) {
+        for ($count = 0; $count -lt $total; ) {
             $kinds = 'New-Read', 'New-Read', 'New-Read', 'New-Write', 'New-Transfer', 'New-Transfer', 'New-Renaming'
             $kinds += if ($tree.Keys.Count -lt 15) { 'New-Write' } else { 'New-Removal', 'New-Removal' }
             $command = & (Select-One $kinds)

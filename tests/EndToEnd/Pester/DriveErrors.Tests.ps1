@@ -9,7 +9,7 @@ BeforeAll {
     }
 }
 
-Describe 'A failed write on a drive' {
+Describe 'A failed write on a drive' -Tag Extended {
     BeforeEach {
         Remove-KvKey * -Force
         'a/x', 'b/a/x', 'key' | ForEach-Object { Set-KvKey $_ $_ }

@@ -16,7 +16,7 @@ BeforeAll {
 
 AfterAll { Get-KvConnection | Disconnect-KvCluster }
 
-Describe 'An object as a path' {
+Describe 'An object as a path' -Tag Extended {
     BeforeEach {
         Reset-Keys logs/today logs/old/1
         $null = New-Item $TestDrive/app/logs/today -Force
@@ -98,7 +98,7 @@ Describe 'An object as a path' {
     }
 }
 
-Describe 'An item of a drive as a key' {
+Describe 'An item of a drive as a key' -Tag Extended {
     BeforeEach {
         Reset-Keys a dir/b
         $item, $folder = Get-ChildItem kv:/
@@ -124,7 +124,7 @@ Describe 'An item of a drive as a key' {
     }
 }
 
-Describe 'Copying and moving' {
+Describe 'Copying and moving' -Tag Extended {
     It 'puts items into a destination that ends with a slash: <_>' -ForEach @(
         { Move-Item kv:/jobs/* kv:/archive/ -Force }
         { Move-Item kv:/jobs/1, kv:/jobs/0, kv:/jobs/2 kv:\archive\ }
@@ -200,7 +200,7 @@ Describe 'Copying and moving' {
     }
 }
 
-Describe 'Filters' {
+Describe 'Filters' -Tag Extended {
     BeforeEach { Reset-Keys dev/a.txt dev/password dev/sub/b.txt dev/sub/password }
 
     It 'select what <Command> writes' -ForEach @(
@@ -253,7 +253,7 @@ Describe 'Filters' {
     }
 }
 
-Describe 'A wildcard' {
+Describe 'A wildcard' -Tag Extended {
     It 'can be a set of characters' {
         Reset-Keys w/a1 w/b1 w/c1
         (Get-Item 'kv:/w/[ab]*').Name | Should -BeExactly a1, b1
@@ -268,7 +268,7 @@ Describe 'A wildcard' {
     }
 }
 
-Describe 'The keys of locks and tasks' {
+Describe 'The keys of locks and tasks' -Tag Extended {
     BeforeAll { $null = New-PSDrive all KvStore '' }
 
     BeforeEach {
@@ -302,7 +302,7 @@ Describe 'The keys of locks and tasks' {
     }
 }
 
-Describe 'A drive with the prefix <_>' -ForEach '/', '/registry', 'a:b/', 'a//' {
+Describe 'A drive with the prefix <_>' -Tag Extended -ForEach '/', '/registry', 'a:b/', 'a//' {
     BeforeAll {
         $key = ($_ -replace '/$') + '/x'
         Remove-KvKey * -Force
@@ -321,7 +321,7 @@ Describe 'A drive with the prefix <_>' -ForEach '/', '/registry', 'a:b/', 'a//' 
     }
 }
 
-Describe 'A path that cannot be read' {
+Describe 'A path that cannot be read' -Tag Extended {
     It 'is named in the error if it is missing' {
         { Get-ChildItem kv:/typo } | Should -Throw "*'kv:/typo'*" -ErrorId 'PathNotFound,*'
         { Get-ChildItem kv:/typo/key -Recurse } | Should -Throw "*'kv:?typo*" -ErrorId 'PathNotFound,*'

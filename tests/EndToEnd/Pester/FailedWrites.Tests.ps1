@@ -12,7 +12,7 @@ BeforeAll {
     }
 }
 
-Describe 'A failed write' {
+Describe 'A failed write' -Tag Extended {
     It 'ends the script, unless it has -ErrorAction: <_>' -ForEach @(
         'Invoke-KvTransaction (New-KvOperation Put a 1 -LeaseId 77)'
         'New-KvOperation Put a $null'
@@ -51,7 +51,7 @@ Describe 'A failed write' {
     }
 }
 
-Describe 'An argument that would have no effect' {
+Describe 'An argument that would have no effect' -Tag Extended {
     It 'is refused: <_>' -ForEach @(
         'New-KvOperation Remove a old'
         'New-KvOperation Remove a -LeaseId 77'
@@ -68,7 +68,7 @@ Describe 'An argument that would have no effect' {
     }
 }
 
-Describe 'An argument that PowerShell refuses' {
+Describe 'An argument that PowerShell refuses' -Tag Extended {
     It 'ends the script for a write: <_>' -ForEach @(
         'Save-KvSnapshot $unset'
         'Save-KvSnapshot -Path ""'

@@ -16,7 +16,7 @@ BeforeAll {
     }
 }
 
-Describe 'A claim' {
+Describe 'A claim' -Tag Extended {
     It 'names its client, as text' {
         $reason = "a; max=9`n%41$([char] 27)[2J $([char] 0xFC)"
         $lock = Lock-KvResource named -Reason $reason
@@ -62,7 +62,7 @@ Describe 'A claim' {
     }
 }
 
-Describe 'A lock with several holders' {
+Describe 'A lock with several holders' -Tag Extended {
     It 'refuses the limit <_>' -ForEach 1, 3 {
         $limit, $lock = $_, (Lock-KvResource limited -MaxHolders 2)
         { Lock-KvResource limited -MaxHolders $limit } | Should-FailOnce KvParameterConflict
@@ -98,7 +98,7 @@ Describe 'A lock with several holders' {
     }
 }
 
-Describe 'A lock with an owner' {
+Describe 'A lock with an owner' -Tag Extended {
     It 'needs a time' { { Lock-KvResource owned -Owner a } | Should-FailOnce KvParameterConflict }
 
     It 'waits with a short lease, and then lasts for its time' -Tag Extended {

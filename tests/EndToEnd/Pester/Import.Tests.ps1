@@ -15,7 +15,7 @@ BeforeAll {
     $getFolder = '([IO.FileInfo] [Kv.PowerShell.Model.KvKey].Assembly.Location).Directory.Name'
 }
 
-Describe 'An import' {
+Describe 'An import' -Tag Extended {
     It 'passes over the precompiled code for other platforms, and loads no vault' -Tag Extended {
         "net$([Environment]::Version.Major)-other-x64", 'net5-linux-x64', 'net5-win-x64' | ForEach-Object { Add-Copy $_ }
         Invoke-Imported "$getFolder; @(Get-Module Vault -All).Count" | Should -Be Kv, 0

@@ -8,7 +8,7 @@ BeforeAll {
 
 AfterAll { $env:ETCDCTL_ENDPOINTS = $null }
 
-Describe 'kvctl' {
+Describe 'kvctl' -Tag Extended {
     # Windows PowerShell replaces commas in the arguments of every program.
     It 'gets its arguments as they were typed' -Tag Core {
         kvctl put kvctl/a,b -- -1.0 | Should -Be OK

@@ -10,7 +10,7 @@ BeforeAll {
     }
 }
 
-Describe 'In Constrained Language Mode' {
+Describe 'In Constrained Language Mode' -Tag Extended {
     It 'the module imports without errors, and its tables show names and states' {
         $script = "`$ErrorActionPreference = 'Stop'; Import-Module '$((Get-Module Kv).Path)'; `$null = Connect-KvCluster spec -WaitSec 120; " +
             'Get-KvMember spec-n1 | Out-String -Width 200; (Get-Command kvctl).Name'

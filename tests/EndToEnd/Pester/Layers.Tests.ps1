@@ -9,7 +9,7 @@ BeforeAll {
 
 AfterAll { Pop-Location }
 
-Describe '<_>' -ForEach 'Sync-KvKey', 'Import-KvKey' {
+Describe '<_>' -Tag Extended -ForEach 'Sync-KvKey', 'Import-KvKey' {
     BeforeAll { $command = $_ }
     BeforeEach { Remove-KvKey app/ -Prefix -Force }
 
@@ -104,7 +104,7 @@ Describe '<_>' -ForEach 'Sync-KvKey', 'Import-KvKey' {
     }
 }
 
-Describe 'Stored keys' {
+Describe 'Stored keys' -Tag Extended {
     BeforeEach { Remove-KvKey app/ -Prefix -Force }
 
     It 'of a list stay as they are with -IfAbsent' {

@@ -11,7 +11,7 @@ BeforeAll {
 
 AfterAll { Remove-PSDrive guarded }
 
-Describe 'A write inside Use-KvLock' {
+Describe 'A write inside Use-KvLock' -Tag Extended {
     BeforeEach {
         Remove-KvKey data/* -Force
         Set-KvKey data/a old
@@ -75,7 +75,7 @@ Describe 'A write inside Use-KvLock' {
     }
 }
 
-Describe 'Releasing a lock' {
+Describe 'Releasing a lock' -Tag Extended {
     It 'fails once if its owner has lost it' {
         $lock = Lock-KvResource owned -Owner run -TimeToLive 1h
         Remove-KvLease $lock.LeaseId

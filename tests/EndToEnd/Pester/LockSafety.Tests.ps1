@@ -6,7 +6,7 @@ BeforeAll {
     $module = (Get-Module Kv).Path
 }
 
-Describe 'A lock that another client holds' {
+Describe 'A lock that another client holds' -Tag Extended {
     BeforeAll { $rival = Lock-KvResource busy -NoWait }
 
     AfterAll { $rival | Unlock-KvResource }

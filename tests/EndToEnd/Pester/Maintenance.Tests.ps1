@@ -5,7 +5,7 @@ BeforeAll {
     $null = Connect-SpecCluster
 }
 
-Describe 'A cluster' {
+Describe 'A cluster' -Tag Extended {
     It 'is healthy until it loses its majority' {
         Test-KvClusterHealth | Should -BeTrue
         $status = Get-KvClusterStatus

@@ -15,7 +15,7 @@ BeforeAll {
 
 AfterAll { Remove-SpecCluster flags }
 
-Describe 'The flags of a node' {
+Describe 'The flags of a node' -Tag Extended {
     BeforeEach { Restart-KvNode flags-n1 -ResetArgumentList -ArgumentList '--quota-backend-bytes', 3GB }
 
     It 'survive a restart, also with other flags, and a stop' {

@@ -37,7 +37,7 @@ AfterAll {
     Pop-Location
 }
 
-Describe 'The recipes' {
+Describe 'The recipes' -Tag Extended {
     It 'are short, and the README shows one' {
         $recipes | Should -HaveCount 9
         $recipes | ForEach-Object { $_.Split("`n").Count | Should -BeLessOrEqual 8 }
@@ -186,7 +186,7 @@ Get-KvKey web/backends/ -Prefix | Where-Object LeaseId | Remove-KvLease
     }
 }
 
-Describe 'The README' {
+Describe 'The README' -Tag Extended {
     It 'works from top to bottom' -Tag Extended {
         $root = Convert-Path "$PSScriptRoot/../../.."
         # The remoting tests run the block that installs three machines.
@@ -227,7 +227,7 @@ Describe 'The README' {
     }
 }
 
-Describe 'The manual' -Tag NotOnWine {
+Describe 'The manual' -Tag Extended, NotOnWine {
     It 'never undoes the latest change, which may be that of someone else' {
         $pages = Get-Item ('README.md', 'docs/*.md', 'PSModule/Help/*.md' -replace '^', "$PSScriptRoot/../../../")
         $pages | Select-String 'Get-KvChange[^|]*\| Select-Object -First 1 \| Undo-KvChange' | Should -BeNullOrEmpty

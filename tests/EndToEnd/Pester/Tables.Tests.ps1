@@ -10,7 +10,7 @@ BeforeAll {
     }
 }
 
-Describe 'A table of <Width> columns' -ForEach @{ Width = 80 }, @{ Width = 120 } {
+Describe 'A table of <Width> columns' -Tag Extended -ForEach @{ Width = 80 }, @{ Width = 120 } {
     BeforeAll { Wait-SpecApplied }
 
     It 'has its headings on one line: <_>' -ForEach @(
@@ -47,7 +47,7 @@ Describe 'A table of <Width> columns' -ForEach @{ Width = 80 }, @{ Width = 120 }
     }
 }
 
-Describe 'The table <Type>' -ForEach @(
+Describe 'The table <Type>' -Tag Extended -ForEach @(
     $views = ([xml] (Get-Content "$((Get-Module Kv).ModuleBase)/Kv.Format.ps1xml")).SelectNodes('//View[TableControl]')
     foreach ($view in $views) {
         # A restore does not raise the revision of users and roles.
@@ -72,7 +72,7 @@ Describe 'The table <Type>' -ForEach @(
     }
 }
 
-Describe 'The table of a connection' {
+Describe 'The table of a connection' -Tag Extended {
     It 'shows the version of Kv' {
         $connection = Get-KvConnection -Default
         $connection.Release | Should -Be "$((Get-Module Kv).Version)"
@@ -81,7 +81,7 @@ Describe 'The table of a connection' {
     }
 }
 
-Describe 'A selected column' {
+Describe 'A selected column' -Tag Extended {
     BeforeAll {
         $null = New-PSDrive columns KvStore columns/
         $null = 'one', 'two' | ForEach-Object { New-KvRole $_; Grant-KvPermission one $_ Read }
@@ -117,7 +117,7 @@ Describe 'A selected column' {
     }
 }
 
-Describe 'Control characters' {
+Describe 'Control characters' -Tag Extended {
     BeforeAll {
         $escape = [char] 0x1b
         $before = (Set-KvKey "tables/$escape[2J" "a$escape]0;title`a`tb`nc$([char] 0x202e)d" -PassThru).ModRevision - 1
@@ -137,7 +137,7 @@ Describe 'Control characters' {
     }
 }
 
-Describe 'A difference in white space' {
+Describe 'A difference in white space' -Tag Extended {
     It 'is shown as <shown>' -ForEach @(
         @{ before = "a`nb"; after = "a`r`nb"; shown = 'a`nb|a`r`nb' }
         @{ before = 'a b'; after = "a`tb"; shown = 'a b|a`tb' }
@@ -152,7 +152,7 @@ Describe 'A difference in white space' {
     }
 }
 
-Describe 'A long value that differs at its end' {
+Describe 'A long value that differs at its end' -Tag Extended {
     It 'is shortened to the part that differs' {
         Set-KvKey tables/long ('x' * 500 + 'old')
         $row = Set-KvKey tables/long ('x' * 500 + 'new') -PassThru
@@ -162,7 +162,7 @@ Describe 'A long value that differs at its end' {
     }
 }
 
-Describe 'An object from a job' {
+Describe 'An object from a job' -Tag Extended {
     It 'has no colors in its properties' {
         $copy = [Management.Automation.PSSerializer]::Deserialize([Management.Automation.PSSerializer]::Serialize((Get-KvClusterStatus)))
         "$($copy | ConvertTo-Csv)" | Should -Not -Match '\x1b'

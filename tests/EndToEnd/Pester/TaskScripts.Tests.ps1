@@ -17,7 +17,7 @@ function Invoke-Nightly($Name, $Block) { Invoke-KvTask $Name -Schedule $daily $B
     }
 }
 
-Describe 'An error' {
+Describe 'An error' -Tag Extended {
     It 'fails the run <Place>' -ForEach @(
         @{ Name = 'function'; Place = 'in the function of a module'; Call = 'Invoke-KvTask function -Schedule $daily { Copy-Report }' }
         @{ Name = 'passed'; Place = 'in a block that a module passes on'; Call = 'Invoke-Nightly passed { Copy-Item ./missing.csv x; "continued" }' }
@@ -41,7 +41,7 @@ Describe 'An error' {
     }
 }
 
-Describe 'The run' {
+Describe 'The run' -Tag Extended {
     It 'is $_ in <Kind>' -ForEach @(
         @{ Kind = 'a closure'; Call = 'Invoke-KvTask run-closure -Schedule $daily { $_.Attempt }.GetNewClosure()' }
         @{ Kind = 'a block that a module passes on'; Call = 'Invoke-Nightly run-passed { $_.Attempt }' }
@@ -50,7 +50,7 @@ Describe 'The run' {
     }
 }
 
-Describe 'A program' -Tag Unix {
+Describe 'A program' -Tag Extended, Unix {
     It 'that fails before another one fails the run where PowerShell reports it' {
         New-Program dump.sh 'exit 3'
         $call = { Invoke-KvTask first -Schedule $daily { & "$TestDrive/dump.sh"; sh -c 'exit 0' } }
@@ -93,7 +93,7 @@ Describe 'A program' -Tag Unix {
     }
 }
 
-Describe 'Invoke-KvTask -FilePath' {
+Describe 'Invoke-KvTask -FilePath' -Tag Extended {
     It 'passes the arguments and the run to a script' {
         Set-Content $TestDrive/report.ps1 'param($First, $Second) "$First|$Second|$($_.Attempt)"'
         (Invoke-KvTask script -Schedule $daily -FilePath $TestDrive/report.ps1 -ArgumentList 'a b', 2)[0] | Should -Be 'a b|2|1'

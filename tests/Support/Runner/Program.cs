@@ -33,9 +33,10 @@ if (parts.Any(part => part.Name == "long")
 Environment.SetEnvironmentVariable("DOTNET_ROLL_FORWARD", "Major");
 
 var suites = new Suites(parts);
-var usesSudo = !Environment.IsPrivilegedProcess && Enum.GetValues<Phase>().SelectMany(suites.In).Any(job => job.IsRoot);
+Job[] jobs = [.. Enum.GetValues<Phase>().SelectMany(suites.In)];
+var usesSudo = !Environment.IsPrivilegedProcess && jobs.Any(job => job.IsRoot);
 // Tests of a program that did not build would mislead.
-string[] builds = ["build", .. suites.In(Phase.Computing).Where(job => job.Queue == "programs").Select(job => job.Name)];
+string[] builds = ["build", .. jobs.Where(job => job.Queue == "programs").Select(job => job.Name)];
 var run = new TestRun(Path.GetFullPath($"TestResults/{string.Join('-', names)}"));
 if (usesSudo && !run.Prepare("sudo", "true"))
 {
@@ -49,11 +50,23 @@ using (new Timer(_ => run.PrintRunningJobs(), null, 20_000, 20_000))
     if ((programs.Length == 0 || run.Prepare(["scripts/dev/install.sh", .. programs]))
         && run.Prepare("dotnet", "tool", "restore", "--ignore-failed-sources"))
     {
-        foreach (var phase in Enum.GetValues<Phase>().TakeWhile(_ => !builds.Any(run.HasFailed)))
+        await RunAsync(Phase.Building);
+        await RunAsync(Phase.Computing);
+        var background = RunAsync(Phase.Background);
+        // Jobs on Windows keep the normal priority, and would delay the clusters.
+        if (OperatingSystem.IsWindows())
         {
-            await run.RunAsync(phase, [.. suites.In(phase)]);
+            await background;
         }
+
+        await RunAsync(Phase.Clusters);
+        await RunAsync(Phase.Alone);
+        await background;
+        await RunAsync(Phase.Last);
     }
 }
 
 return run.Summarize();
+
+Task RunAsync(Phase phase) =>
+    builds.Any(run.HasFailed) ? Task.CompletedTask : run.RunAsync(phase, [.. suites.In(phase)]);

@@ -7,8 +7,15 @@ internal enum Phase
 {
     Building,
     Computing,
+
+    /// <summary>Work that has no timers. It has a low priority, and continues during the next two phases,
+    /// whose tests often leave the processors idle.</summary>
+    Background,
     Clusters,
     Alone,
+
+    /// <summary>Tests that need what <see cref="Background"/> has built.</summary>
+    Last,
 }
 
 /// <param name="Command">With <see cref="ReportFile"/> in an argument, the job is a suite of tests. Otherwise it is a step.</param>
@@ -54,6 +61,14 @@ internal sealed class Suites(IReadOnlyList<Part> chosen)
     private static Dictionary<string, string> NativeNode =>
         new() { ["KVNODE"] = Path.GetFullPath("artifacts/kvnode-native/kvnode") };
 
+    /// <summary>Debug symbols take a quarter of the compiler's time, and only crash dumps need them.</summary>
+    private static Job NativeBuildWithoutSymbols => new(
+        "native-programs",
+        "scripts/build-native.sh", "artifacts/kvnode-native", "", "-p:NativeDebugSymbols=false")
+    {
+        Queue = "programs",
+    };
+
     /// <summary>Whether KVNODE names a build, which the part chart then uses.</summary>
     private static bool HasGivenNode => Environment.GetEnvironmentVariable("KVNODE") is { Length: > 0 };
 
@@ -82,18 +97,21 @@ internal sealed class Suites(IReadOnlyList<Part> chosen)
         ("mutants", Computing, Mutants("Simulation/Core.Exhaustive")),
         ("mutants", Computing, Mutants("Simulation/Client.Simulation")),
         ("mutants", Computing, Mutants("Unit/Core.FSharp.Tests")),
-        Computed("standard extended long", "Unit/Node.CSharp.Tests"),
-        Computed("standard extended long", "Simulation/Node.Simulation"),
-        Computed("standard extended long", "Simulation/Client.Simulation"),
-        ("extended", Computing, Xunit("tests/Simulation/Core.Exhaustive")),
-        ("long", Computing, Xunit("tests/Simulation/Core.Exhaustive", "-long", Of("long"))),
-        ("standard long", Computing, Xunit("tests/Unit/Core.FSharp.Tests")),
-        ("standard", Computing, Xunit("tests/Unit/Deployment.Tests")),
+        InProcess("standard extended long", Computing, "Unit/Node.CSharp.Tests"),
+        InProcess("standard extended", Computing, "Unit/Deployment.Tests"),
         ("extended", Computing, Xunit("tests/Unit/Fuzz")),
-        ("extended", Computing, Xunit("tests/Simulation/Core.Simulation") with { Variables = new() { ["KV_SIM_SEEDS"] = "500" } }),
         ("extended", Computing, Xunit("tests/Unit/Damage")),
-        ("extended", Computing, Xunit("tests/Unit/Checking.Tests")),
         ("interop", Computing, new("workflows", ["artifacts/conda/bin/actionlint", .. Directory.GetFiles(".github/workflows")])),
+
+        ("short-native-build", Background, NativeBuildWithoutSymbols),
+        ("standard long", Background, Xunit("tests/Unit/Core.FSharp.Tests")),
+        InProcess("standard extended long", Background, "Simulation/Node.Simulation"),
+        ("extended", Background, Xunit("tests/Simulation/Core.Exhaustive")),
+        ("long", Background, Xunit("tests/Simulation/Core.Exhaustive", "-long", Of("long"))),
+        InProcess("standard extended long", Background, "Simulation/Client.Simulation"),
+        ("extended", Background,
+            Xunit("tests/Simulation/Core.Simulation") with { Variables = new() { ["KV_SIM_SEEDS"] = "500" } }),
+        ("extended", Background, Xunit("tests/Unit/Checking.Tests")),
 
         ("remoting", Clusters, OnMachines(
             "Remoting", "Certificates", "Cluster", "Disasters", "Drill", "Replacement", "Years")),
@@ -105,8 +123,12 @@ internal sealed class Suites(IReadOnlyList<Part> chosen)
         Live("system", "Client.Tests", "-root", isRoot: true),
         ("extended", Clusters, new("Pester-extended", [.. Pester, "-Tier", "extended"])),
         ("on-windows", Clusters, new("Windows", [.. Pester, "tests/EndToEnd/Windows"]) { Queue = "Pester-extended" }),
+        ("long", Clusters, new("Pester-long", [.. Pester, "tests/EndToEnd/Pester/DriveDifferential.Tests.ps1"])
+        {
+            Variables = new() { ["KV_DRIVE_COMMANDS"] = "2500" },
+        }),
         ("standard", Clusters, new("Pester", [.. Pester, "-Tier", "standard"])),
-        Live("standard extended faults", "Server.Tests"),
+        Live("extended faults", "Server.Tests"),
         Live("extended faults", "PSModule.Tests"),
         ("windows", Clusters, UnderWine("EndToEnd/Pester")),
         ("windows", Clusters, UnderWine("EndToEnd/Windows")),
@@ -119,20 +141,21 @@ internal sealed class Suites(IReadOnlyList<Part> chosen)
         Live("interop", "Differential"),
         Live("standard extended interop", "Client.Tests"),
         ("oldest-shell", Clusters, InShell("Pester-7.2-short", "pwsh72", MainSpecs)),
-        ("short-native", Clusters,
-            Xunit("tests/EndToEnd/Server.Tests", "-short", "Build=native") with { Variables = NativeNode }),
         ("system remoting", Clusters, OnMachines("Remoting-short", "Install")),
         ("native", Clusters, OnMachines("Remoting-builds", "Builds")),
 
         ("system", Alone, Xunit("tests/EndToEnd/Torture", "", Of("system")) with { IsRoot = true, TunesNodes = false }),
         ("faults interop", Alone, Xunit("tests/EndToEnd/Server.Tests", "-alone", $"{Of("faults interop")}&Runs=alone", "xUnit.ParallelizeTestCollections=false")),
         // These mostly wait for leases, so several classes run side by side.
-        ("faults interop packages", Alone, Xunit("tests/EndToEnd/Client.Tests", "-alone", $"{Of("faults interop packages")}&Runs=alone", Threads(2))),
+        ("faults interop packages", Alone, Xunit("tests/EndToEnd/Client.Tests", "-alone", $"{Of("faults interop packages")}&Runs=alone", Threads(3))),
         ("interop", Alone, Xunit("tests/EndToEnd/PSModule.Tests", "-interop", Of("interop"))),
         ("releases", Alone, Xunit("tests/EndToEnd/Client.Tests", "-releases", Of("releases"))),
         ("domain", Alone, InDomain("Client.Tests")),
         ("browser-domain", Alone, InDomain("Browser")),
         ("chart", Alone, InPods(Xunit("tests/EndToEnd/Torture", "-chart", Of("chart")))),
+
+        ("short-native", Last,
+            Xunit("tests/EndToEnd/Server.Tests", "-short", "Build=native") with { Variables = NativeNode }),
     ];
 
     public IEnumerable<Job> In(Phase phase)
@@ -195,8 +218,8 @@ internal sealed class Suites(IReadOnlyList<Part> chosen)
         return job with { Command = ["tests/EndToEnd/Domain/run.sh", .. job.Command], IsRoot = true };
     }
 
-    private (string, Phase, Job) Computed(string parts, string project) =>
-        (parts, Computing, Xunit($"tests/{project}", "", Of(parts)));
+    private (string, Phase, Job) InProcess(string parts, Phase phase, string project) =>
+        (parts, phase, Xunit($"tests/{project}", "", Of(parts)));
 
     private (string, Phase, Job) Live(string parts, string project, string suffix = "", bool isRoot = false) =>
         (parts, Clusters, Xunit($"tests/EndToEnd/{project}", suffix, $"{Of(parts)}&Runs!=alone", Threads(project == "Server.Tests" ? 4 : 2)) with { IsRoot = isRoot });
@@ -210,7 +233,8 @@ internal sealed class Suites(IReadOnlyList<Part> chosen)
         "product" => chosen.Any(part => part.Name != "mutants"),
         "solution" => chosen.Any(part => part.Name is not ("standard" or "shells" or "mutants")),
         "strict" => Has("standard") && Environment.GetEnvironmentVariable("STRICT_BUILD") == "1",
-        "native-build" => Has("native") || Has("short-native") || (Has("chart") && !HasGivenNode),
+        "native-build" => Has("native") || (Has("chart") && !HasGivenNode),
+        "short-native-build" => Has("short-native") && !Has("native-build"),
         // The main cases of --ci have no browser.
         "browser-domain" => chosen.Contains(Part.Named("domain")[0]),
         "on-windows" => Has("extended") && OperatingSystem.IsWindows(),

@@ -19,6 +19,8 @@ internal sealed class TestRun
         ["DOTNET_ThreadPool_UnfairSemaphoreSpinLimit"] = "0",
         // Reusing the build processes of an earlier run fails if they end together with their terminal.
         ["MSBUILDDISABLENODEREUSE"] = "1",
+        // In the background, a suite can need more than the default of 90 seconds to start.
+        ["VSTEST_CONNECTION_TIMEOUT"] = "900",
         ["DOTNET_CLI_TELEMETRY_OPTOUT"] = "1",
         ["POWERSHELL_TELEMETRY_OPTOUT"] = "1",
         ["POWERSHELL_UPDATECHECK"] = "Off",
@@ -91,7 +93,7 @@ internal sealed class TestRun
             var (path, clock) = (Path.Combine(_logs, job.Name), Stopwatch.StartNew());
             _running[job.Name] = clock;
             var evidence = Directory.CreateDirectory(path);
-            var (exitCode, log) = await ExecuteAsync(job, path, phase >= Phase.Clusters && job.TunesNodes ? NodeTuning : []);
+            var (exitCode, log) = await ExecuteAsync(job, path, phase);
             _running.TryRemove(job.Name, out _);
             var isSuite = job.Command.Any(argument => argument.Contains(Job.ReportFile, StringComparison.Ordinal));
             var report = _reports[job.Name] = isSuite
@@ -140,12 +142,16 @@ internal sealed class TestRun
         }
     }
 
-    private static async Task<(int ExitCode, string[] Log)> ExecuteAsync(Job job, string path, Dictionary<string, string> more)
+    private static async Task<(int ExitCode, string[] Log)> ExecuteAsync(Job job, string path, Phase phase)
     {
+        var more = phase >= Phase.Clusters && job.TunesNodes ? NodeTuning : [];
+        string[] priority = phase == Phase.Background ? ["nice", "-n", "10"] : [];
         var command = Array.ConvertAll(job.Command, argument => argument.Replace(Job.Evidence, path, StringComparison.Ordinal));
         var start = OperatingSystem.IsWindows()
             ? new ProcessStartInfo("cmd.exe", $"/d /s /c \"{string.Join(' ', command.Select(argument => $"\"{argument}\""))} <nul >\"{path}.log\" 2>&1\"")
-            : new ProcessStartInfo("bash", ["tests/Support/Runner/isolate.sh", $"{path}.log", job.IsRoot ? "root" : "user", .. command]);
+            : new ProcessStartInfo("bash", [
+                "tests/Support/Runner/isolate.sh", $"{path}.log", job.IsRoot ? "root" : "user",
+                .. priority, .. command]);
         foreach (var (name, value) in Tuning.Concat(more).Concat(job.Variables).Append(new("TEST_NODE_LOGS", path)))
         {
             start.Environment[name] = value;

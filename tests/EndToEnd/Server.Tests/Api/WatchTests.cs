@@ -8,7 +8,6 @@ namespace ServerTests;
 
 /// <summary>Watches over gRPC on a real cluster: the end of a stream that requires a leader, and a client that stops
 /// reading.</summary>
-[Trait("Tier", "extended")]
 public sealed class WatchTests
 {
     [Fact]

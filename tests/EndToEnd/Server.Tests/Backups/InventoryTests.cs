@@ -6,7 +6,6 @@ using static Harness.JsonClient;
 
 namespace ServerTests.Backups;
 
-[Trait("Tier", "extended")]
 public sealed class InventoryTests : BackupTestBase
 {
     [Fact]

@@ -5,7 +5,6 @@ namespace ServerTests.Backups;
 
 /// <summary>The records of revisions and the ids of changes go wherever the keys go.</summary>
 [Trait("Needs", "linux")]
-[Trait("Tier", "extended")]
 public sealed class RecordTests : BackupTestBase
 {
     private const string Root = "--user=root:pw";

@@ -5,7 +5,6 @@ namespace ServerTests;
 
 /// <summary>Tests Maintenance.Downgrade over JSON: it allows only the previous minor version and one downgrade at a time, and is
 /// persistent.</summary>
-[Trait("Tier", "extended")]
 public sealed class DowngradeTests
 {
     [Fact]

@@ -6,7 +6,6 @@ using Xunit;
 namespace ServerTests;
 
 /// <summary>Tests health checks and metrics: --listen-metrics-urls, all health endpoints, and /debug/vars.</summary>
-[Trait("Tier", "extended")]
 public sealed class MonitoringTests : IDisposable
 {
     private readonly HttpClient _http = new();

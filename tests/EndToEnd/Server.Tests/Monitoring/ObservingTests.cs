@@ -15,7 +15,6 @@ namespace ServerTests;
 
 /// <summary>Tests how operators can observe single calls: traces for a collector, and log lines about slow calls. Also tests the
 /// disconnection of clients that ping too often.</summary>
-[Trait("Tier", "extended")]
 public sealed class ObservingTests : IDisposable
 {
     private readonly string _directory = Directory.CreateTempSubdirectory("kv-observing-").FullName;

@@ -12,7 +12,6 @@ using Xunit;
 namespace ServerTests;
 
 /// <summary>Uses the dotnet-etcd package with a real cluster, like a .NET program.</summary>
-[Trait("Tier", "extended")]
 public sealed class DotnetEtcdTests(ThreeNodes three) : IClassFixture<ThreeNodes>
 {
     [Fact]

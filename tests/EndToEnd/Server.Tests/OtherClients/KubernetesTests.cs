@@ -7,7 +7,6 @@ using Xunit;
 namespace ServerTests;
 
 /// <summary>Tests the calls of kube-apiserver and kubeadm individually.</summary>
-[Trait("Tier", "extended")]
 public sealed class KubernetesTests(KubernetesTests.OfKubeadm node) : IClassFixture<KubernetesTests.OfKubeadm>, IDisposable
 {
     private static readonly TimeSpan TimeLimit = Eventually.TimeLimit;

@@ -35,7 +35,6 @@ public sealed class PatroniTests(OneNode node) : IClassFixture<OneNode>, IDispos
 
     /// <summary>With a password, Patroni lists the members before it logs in.</summary>
     [Fact]
-    [Trait("Tier", "extended")]
     public async Task Members_are_listed_before_the_login_if_that_is_allowed()
     {
         foreach (var isAllowed in new[] { false, true })

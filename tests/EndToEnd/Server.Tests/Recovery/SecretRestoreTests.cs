@@ -19,7 +19,6 @@ public sealed class SecretRestoreTests : BackupTestBase
     private string SavedKeys => Path.Combine(Folder, "kv.data-keys");
 
     [Fact]
-    [Trait("Tier", "extended")]
     public async Task An_encrypted_backup_restores_secrets_after_both_keys_were_replaced()
     {
         var (keyFile, oldKey, newKey) = (Path.Combine(Folder, "backup.key"), NewKey(), NewKey());
@@ -51,7 +50,6 @@ public sealed class SecretRestoreTests : BackupTestBase
     }
 
     [Fact]
-    [Trait("Tier", "extended")]
     public async Task A_plain_backup_has_no_data_key_and_names_the_file_that_a_restore_needs()
     {
         using var cluster = await TestCluster.StartAsync(1, "--backup-to", Backup);
@@ -71,7 +69,6 @@ public sealed class SecretRestoreTests : BackupTestBase
     }
 
     [Fact]
-    [Trait("Tier", "extended")]
     public async Task A_snapshot_needs_the_current_data_key_or_the_consent_to_lose_its_secrets()
     {
         using var cluster = await TestCluster.StartAsync(1);
@@ -99,7 +96,6 @@ public sealed class SecretRestoreTests : BackupTestBase
     }
 
     [Fact]
-    [Trait("Tier", "extended")]
     public async Task A_restore_next_to_the_old_data_directory_needs_no_option()
     {
         using var cluster = await TestCluster.StartAsync(1);
@@ -121,7 +117,6 @@ public sealed class SecretRestoreTests : BackupTestBase
     }
 
     [Fact]
-    [Trait("Tier", "extended")]
     public async Task Init_refuses_without_the_data_keys_and_gives_them_to_every_member()
     {
         using (var cluster = await TestCluster.StartAsync(1))
@@ -145,7 +140,6 @@ public sealed class SecretRestoreTests : BackupTestBase
     }
 
     [Fact]
-    [Trait("Tier", "extended")]
     public async Task A_survivor_keeps_its_secrets_and_refuses_to_continue_without_their_key()
     {
         using var cluster = await TestCluster.StartAsync(3);

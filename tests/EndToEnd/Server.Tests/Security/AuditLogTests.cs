@@ -12,7 +12,6 @@ namespace ServerTests;
 /// <summary>Tests --audit-log and the lines about calls in the node's own log: every change has its line, and a slow disk never
 /// delays a call.</summary>
 [UnsupportedOSPlatform("windows")]
-[Trait("Tier", "extended")]
 public sealed class AuditLogTests : IDisposable
 {
     private const string Secret = "s3cret";

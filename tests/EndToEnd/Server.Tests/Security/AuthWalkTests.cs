@@ -216,7 +216,6 @@ public sealed class AuthWalkTests(ITestOutputHelper output)
     }
 
     [Fact]
-    [Trait("Tier", "extended")]
     [Trait("Tier", "ci")]
     public async Task Every_caller_gets_what_the_table_says_and_no_more()
     {
@@ -262,7 +261,6 @@ public sealed class AuthWalkTests(ITestOutputHelper output)
     [Theory]
     [InlineData("simple")]
     [InlineData("jwt")]
-    [Trait("Tier", "extended")]
     public async Task No_call_accepts_an_outdated_token(string kind)
     {
         using var cluster = TestCluster.Plan(1, "--bcrypt-cost=4");

@@ -5,7 +5,6 @@ using Xunit;
 namespace ServerTests.Security;
 
 [Trait("Needs", "linux")]
-[Trait("Tier", "extended")]
 public sealed class AuthorTests
 {
     [Fact]

@@ -5,7 +5,6 @@ namespace ServerTests;
 
 /// <summary>Tests that certificates from kvnode certificate work for a TLS cluster and for etcdctl, and that openssl accepts
 /// them.</summary>
-[Trait("Tier", "extended")]
 public sealed class CertificateCommandTests : IDisposable
 {
     private readonly string _directory = Directory.CreateTempSubdirectory("kv-certificate-").FullName;

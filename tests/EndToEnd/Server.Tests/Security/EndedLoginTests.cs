@@ -4,7 +4,6 @@ using Xunit;
 
 namespace ServerTests;
 
-[Trait("Tier", "extended")]
 public sealed class EndedLoginTests
 {
     private static readonly string Watch =

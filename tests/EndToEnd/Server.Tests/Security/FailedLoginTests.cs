@@ -8,7 +8,6 @@ namespace ServerTests;
 public sealed class FailedLoginTests
 {
     [Fact]
-    [Trait("Tier", "extended")]
     public async Task Failed_logins_through_every_API_are_counted_and_logged_and_lock_nobody_out()
     {
         // The debug lines describe each call as the warning about a slow call does.

@@ -5,7 +5,6 @@ namespace ServerTests;
 
 /// <summary>Passwords, tokens and keys must not appear in anything that operators share, at any log level and after any
 /// failure.</summary>
-[Trait("Tier", "extended")]
 public sealed class SecretsTests : IDisposable
 {
     private const string Password = "correct-horse";

@@ -10,7 +10,6 @@ using Xunit;
 namespace ServerTests;
 
 /// <summary>Tests what web pages and callers without a login can do to a node.</summary>
-[Trait("Tier", "extended")]
 public sealed class StrangerTests : IDisposable
 {
     private readonly string _directory = Directory.CreateTempSubdirectory("kv-stranger-").FullName;

@@ -3,7 +3,6 @@ using Xunit;
 
 namespace ServerTests;
 
-[Trait("Tier", "extended")]
 public sealed class WithdrawnAccessTests
 {
     [Theory]

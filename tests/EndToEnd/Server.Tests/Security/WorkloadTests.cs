@@ -8,7 +8,6 @@ namespace ServerTests.Security;
 
 /// <summary>Logins with the tokens of a simulated GitHub.</summary>
 [Trait("Needs", "linux")]
-[Trait("Tier", "extended")]
 public sealed class WorkloadTests : IDisposable
 {
     private const string Failed = "etcdserver: authentication failed, invalid user ID or password";

@@ -6,7 +6,6 @@ using Xunit;
 
 namespace ServerTests;
 
-[Trait("Tier", "extended")]
 public sealed class CheckTests : IDisposable
 {
     private readonly string _directory = Directory.CreateTempSubdirectory("kv-check-").FullName;

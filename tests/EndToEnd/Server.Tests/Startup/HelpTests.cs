@@ -4,7 +4,6 @@ using Xunit;
 namespace ServerTests;
 
 /// <summary>All common ways to ask a program for help or its version work, and never start a node.</summary>
-[Trait("Tier", "extended")]
 public sealed class HelpTests
 {
     [Theory]

@@ -6,7 +6,6 @@ using Xunit;
 
 namespace ServerTests;
 
-[Trait("Tier", "extended")]
 public sealed class ServiceTests : IDisposable
 {
     private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("kv-service-");

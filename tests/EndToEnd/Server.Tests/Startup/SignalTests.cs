@@ -6,7 +6,6 @@ using Xunit;
 namespace ServerTests;
 
 /// <summary>The launchers reset the signals, because the tests may run with some of them ignored.</summary>
-[Trait("Tier", "extended")]
 [Trait("Needs", "linux")]
 public sealed class SignalTests
 {

@@ -6,7 +6,6 @@ using Xunit;
 namespace ServerTests;
 
 /// <summary>One table of situations, in each of which <c>kvnode check</c> must predict the start.</summary>
-[Trait("Tier", "extended")]
 public sealed class SituationTests : IDisposable
 {
     private readonly List<IDisposable> _running = [];

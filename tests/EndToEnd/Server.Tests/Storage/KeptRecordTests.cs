@@ -6,7 +6,6 @@ namespace ServerTests;
 public sealed class KeptRecordTests
 {
     [Fact]
-    [Trait("Tier", "extended")]
     public async Task A_current_value_keeps_its_record_after_a_compaction_a_restart_and_a_restore()
     {
         using var cluster = await TestCluster.StartAsync(1, "--snapshot-count=2");

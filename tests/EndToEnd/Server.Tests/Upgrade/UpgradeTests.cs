@@ -29,7 +29,6 @@ public sealed class UpgradeTests : IDisposable
     [Theory]
     [Trait("Needs", "linux")]
     [MemberData(nameof(Archives))]
-    [Trait("Tier", "extended")]
     public async Task The_data_of_a_release_opens_in_this_one(string release)
     {
         await Command.RunAsync("tar", "-C", _directory, "-xzf", Path.Combine(Releases, release + ".tar.gz"));
@@ -63,7 +62,6 @@ public sealed class UpgradeTests : IDisposable
     [InlineData("0.5.0")]
     [InlineData("0.6.0")]
     [InlineData("0.7.0")]
-    [Trait("Tier", "extended")]
     public async Task The_revisions_that_a_release_recorded_are_still_found_by_time(string release)
     {
         await Command.RunAsync("tar", "-C", _directory, "-xzf", Path.Combine(Releases, release + ".tar.gz"));
@@ -84,7 +82,6 @@ public sealed class UpgradeTests : IDisposable
 
     [Fact]
     [Trait("Needs", "linux")]
-    [Trait("Tier", "extended")]
     public async Task The_present_format_is_written_when_it_is_asked_for()
     {
         using (var node = await StartAsync())

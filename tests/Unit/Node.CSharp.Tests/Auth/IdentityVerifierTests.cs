@@ -10,6 +10,7 @@ namespace Kv.Node.Tests.Auth;
 
 /// <summary>Verifies the tokens of an issuer over HTTPS, by a clock that the test moves.</summary>
 [Trait("Needs", "linux")]
+[Trait("Tier", "extended")]
 public sealed class IdentityVerifierTests : IDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("kv-identity-").FullName;
@@ -51,7 +52,6 @@ public sealed class IdentityVerifierTests : IDisposable
     [InlineData("""{"ref": ["a", "refs/heads/main"]}""", null)]
     [InlineData("""{"ref": ["a", 1, ["refs/heads/main"]]}""", "no rule matches: ref is \"a, 1\"")]
     [InlineData("""{"ref": null}""", "no rule matches: ref is (none)")]
-    [Trait("Tier", "extended")]
     public async Task Claims_must_match_exactly(string claims, string? refusal)
     {
         await LoadAsync(_issuer.Rules);
@@ -123,7 +123,6 @@ public sealed class IdentityVerifierTests : IDisposable
     [InlineData("/.well", 200, "<html>", "not JSON")]
     [InlineData("/.well", 200, """{"issuer": "other", "jwks_uri": "URL/keys"}""", "has the issuer \"other\"")]
     [InlineData("/.well", 200, """{"issuer": "URL", "jwks_uri": "PLAIN/keys"}""", "no https URL")]
-    [Trait("Tier", "extended")]
     public async Task The_keys_of_a_failing_issuer_last_a_day(string path, int status, string body, string problem)
     {
         await LoadAsync(_issuer.Rules);

@@ -4,6 +4,7 @@ using Xunit;
 
 namespace Kv.Node.Tests.Auth;
 
+[Trait("Tier", "extended")]
 public sealed class LoginThrottleTests
 {
     private const string Attacker = "10.0.0.7:1";

@@ -16,6 +16,7 @@ using ChangesClient = Kv.Common.Protos.Changes.Changes.ChangesClient;
 namespace Kv.Node.Tests.Changes;
 
 /// <summary>Tests that the upload of one client does not block the large changes of others.</summary>
+[Trait("Tier", "extended")]
 public sealed class UploadTests
 {
     /// <summary>Exceeds an ordinary request in gRPC, in JSON and in the console.</summary>
@@ -45,7 +46,6 @@ public sealed class UploadTests
     }
 
     [Fact]
-    [Trait("Tier", "extended")]
     public async Task A_stalled_upload_ends_in_gRPC_in_JSON_and_in_the_console()
     {
         // An upload of unknown length takes all memory for large requests, so gRPC needs its own node.

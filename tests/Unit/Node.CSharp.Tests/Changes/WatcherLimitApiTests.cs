@@ -13,6 +13,7 @@ using WatchClient = Kv.Common.Protos.Watch.WatchClient;
 namespace Kv.Node.Tests.Changes;
 
 /// <summary>Tests that a change needs permission to send watchers more than gRPC's default limit.</summary>
+[Trait("Tier", "extended")]
 public sealed class WatcherLimitApiTests(NodeFixture fixture) : IClassFixture<NodeFixture>
 {
     private const int LimitBytes = 4 << 20;

@@ -24,6 +24,7 @@ public sealed class FaultBarrierTests
     }
 
     [Fact]
+    [Trait("Tier", "extended")]
     public async Task The_timer_of_the_console_survives_a_bug()
     {
         await using var node = await RunningNode.StartAsync();

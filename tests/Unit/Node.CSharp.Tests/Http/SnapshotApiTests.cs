@@ -9,6 +9,7 @@ using Xunit;
 namespace Kv.Node.Tests.Http;
 
 /// <summary>Tests the Snapshot and Hash calls over gRPC and JSON.</summary>
+[Trait("Tier", "extended")]
 public sealed class SnapshotApiTests(NodeFixture fixture) : IClassFixture<NodeFixture>
 {
     private const int BlobBytes = 32_768;

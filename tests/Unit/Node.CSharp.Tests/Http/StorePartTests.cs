@@ -9,6 +9,7 @@ namespace Kv.Node.Tests.Http;
 
 /// <summary>Tests that leases, v2 keys, users and roles count toward the quota of a node in this
 /// process.</summary>
+[Trait("Tier", "extended")]
 public sealed class StorePartTests
 {
     private const int Quota = 20_000;

@@ -84,6 +84,7 @@ public sealed class ValuesOnDiskTests
     }
 
     [Fact]
+    [Trait("Tier", "extended")]
     public async Task Defragmenting_frees_space_that_is_otherwise_not_worth_reclaiming()
     {
         await using var node = await RunningNode.StartAsync(configure: options => options with { SnapshotCount = 100 });

@@ -6,6 +6,7 @@ using Xunit;
 namespace Kv.Node.Tests.Http;
 
 /// <summary>Tests the access of web pages: origins, host names, and the setting that disables the JSON gateway.</summary>
+[Trait("Tier", "extended")]
 public sealed class WebAccessTests
 {
     [Fact]

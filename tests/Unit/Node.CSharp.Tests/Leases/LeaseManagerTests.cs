@@ -98,6 +98,7 @@ public sealed class LeaseManagerTests
     }
 
     [Fact]
+    [Trait("Tier", "extended")]
     public async Task A_leader_that_cannot_renew_a_lease_does_not_expire_it()
     {
         await using var cluster = new EngineCluster(3);
@@ -179,6 +180,7 @@ public sealed class LeaseManagerTests
     }
 
     [Fact]
+    [Trait("Tier", "extended")]
     public async Task What_a_long_lease_has_left_survives_a_crash_and_a_renewal_takes_that_back()
     {
         await using var cluster = new EngineCluster(1);

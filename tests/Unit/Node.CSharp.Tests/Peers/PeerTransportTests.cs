@@ -154,6 +154,7 @@ public sealed class PeerTransportTests
     }
 
     [Fact]
+    [Trait("Tier", "extended")]
     public async Task A_silent_peer_is_not_alive_until_it_sends_keep_alives_again()
     {
         await using var a = await TestMember.StartAsync(
@@ -375,6 +376,7 @@ public sealed class PeerTransportTests
     }
 
     [Fact]
+    [Trait("Tier", "extended")]
     public async Task An_idle_stream_is_kept_alive_and_not_cut_by_limits_meant_for_clients()
     {
         await using var a = new TestMember(1, o => o with { KeepAliveInterval = TimeSpan.FromMilliseconds(100) });

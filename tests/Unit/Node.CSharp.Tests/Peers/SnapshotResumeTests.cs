@@ -11,6 +11,7 @@ using Xunit;
 namespace Kv.Node.Tests.Peers;
 
 /// <summary>Sends real states between two peer ports, over a link that is cut.</summary>
+[Trait("Tier", "extended")]
 public sealed class SnapshotResumeTests : IAsyncLifetime, IDisposable
 {
     private const int CutAfter = 300_000;

@@ -9,7 +9,6 @@ using Xunit;
 namespace ServerTests.DotnetPage;
 
 /// <summary>Uses dotnet-etcd on a node with TLS and users, with the connection from docs/dotnet.md.</summary>
-[Trait("Tier", "extended")]
 [Trait("Wine", "unsupported")]
 public sealed class DotnetDocsTests(DotnetDocsTests.SecureNode node) : IClassFixture<DotnetDocsTests.SecureNode>
 {
