@@ -133,8 +133,9 @@ function Invoke-Node([string] $Line) {
     Invoke-Tool $launcher $(if ($launcher -like '*kvnode.exe') { $Line } else { "`"$(Join-Path $folder 'kvnode.dll')`" $Line" })
 }
 
-function Get-DataDirectory([string] $File = $settings) {
-    if ([System.IO.File]::ReadAllText($File) -match '(?m)^data-dir: *["'']?(.*?)["'']?( +#.*)?\s*$') { $Matches[1] }
+function Get-PathSetting([string] $Key, [string] $File = $settings) {
+    $pattern = '(?m)^{0}: *["'']?(.*?)["'']?( +#.*)?\s*$' -f $Key
+    if ([System.IO.File]::ReadAllText($File) -match $pattern) { $Matches[1] }
 }
 
 if ($Uninstall) {
@@ -176,14 +177,18 @@ if ($isEdited) {
         if (Test-Path -LiteralPath $base) { [System.IO.File]::WriteAllBytes($temporary, [System.IO.File]::ReadAllBytes($base)) }
         else { [System.IO.File]::WriteAllText($temporary, '# Every flag in kvnode --help is a valid key here.') }
         # An existing member may have its data in the default folder. With data in System32, kvnode refuses to start.
-        $hasData = (Get-DataDirectory $temporary) -or (Test-Path "$data/*.kv", "$env:SystemRoot/System32/*.kv" | Where-Object { $_ })
+        $hasData = (Get-PathSetting data-dir $temporary) -or (Test-Path "$data/*.kv", "$env:SystemRoot/System32/*.kv" | Where-Object { $_ })
+        $namesKey = (Get-PathSetting cluster-key-file $temporary) -eq 'kv.key'
         $changes = @(
             if ($HostName) { "host=$HostName" }
             if ($Join) { "join=$($Join -join ',')" }
-            if ($ClusterKeyFile) { 'cluster-key-file=kv.key' }
+            if ($ClusterKeyFile -and -not $namesKey) { 'cluster-key-file=kv.key' }
             if ($ClusterKeyFile -and -not $hasData) { 'data-dir=data' }
         )
-        Invoke-Node ('edit-config "{0}" --set "{1}"' -f $temporary, ($changes -join '" --set "'))
+        # A complete file needs no edit-config, so a rollback can install a kvnode that lacks the command.
+        if ($changes) {
+            Invoke-Node ('edit-config "{0}" --set "{1}"' -f $temporary, ($changes -join '" --set "'))
+        }
         $edited = [System.IO.File]::ReadAllBytes($temporary)
     }
     finally { Remove-Item -LiteralPath $temporary }
@@ -282,7 +287,7 @@ $output = & sc.exe sidtype $Name unrestricted
 if ($LASTEXITCODE -ne 0) { Write-Warning "$Name can read its folders only as NT SERVICE\${Name}: sc.exe sidtype failed. $output" }
 # The account exists only once the service does.
 Invoke-Tool icacls.exe "`"$data`" /grant `"NT SERVICE\${Name}:(OI)(CI)M`""
-$directory = Get-DataDirectory
+$directory = Get-PathSetting data-dir
 if ($directory -match '^([A-Za-z]:[\\/]|[\\/][^\\/])') {
     # A path without a drive is on that of the configuration.
     if ($directory[1] -ne ':') { $directory = [System.IO.Path]::GetPathRoot($data) + $directory.Substring(1) }

@@ -73,6 +73,7 @@ case $join$host in
   *[!][A-Za-z0-9._:,-]*) fail "--join and --host take host names or addresses, separated by commas" ;;
 esac
 run_kvnode() { ${dotnet:+"$dotnet"} "$from/kvnode${dotnet:+.dll}" "$@"; }
+path_setting() { sed -nE "s/[[:space:]]+(#.*)?\$//; s/^$1: *[\"']?([^\"']*).*/\1/p" "$2" | tail -n 1; }
 scratch=$(mktemp -d)
 trap 'rm -rf "$scratch"' EXIT
 # The settings are edited first, so that an invalid file stops the script before it has changed anything.
@@ -85,9 +86,15 @@ if [ -n "$key$join$host" ]; then
   else
     fail "a new installation needs both --cluster-key-file and --join, or --config"
   fi
-  run_kvnode edit-config "$config" ${host:+"--set=host=$host"} ${join:+"--set=join=$join"} ${key:+--set=cluster-key-file=$installed_key} ||
+  changes=(${host:+"--set=host=$host"} ${join:+"--set=join=$join"})
+  if [ -n "$key" ]; then
+    [ "$(path_setting cluster-key-file "$config")" = $installed_key ] ||
+      changes+=("--set=cluster-key-file=$installed_key")
+    grep -Eqi "^[^#]*data-dir[\"' ]*:" "$config" || changes+=("--set=data-dir=$state/data")
+  fi
+  # A complete file needs no edit-config, so a rollback can install a kvnode that lacks the command.
+  [ ${#changes[@]} = 0 ] || run_kvnode edit-config "$config" "${changes[@]}" ||
     fail "cannot add settings to $base"
-  [ -z "$key" ] || grep -Eqi "^[^#]*data-dir[\"' ]*:" "$config" || run_kvnode edit-config "$config" --set=data-dir=$state/data
 fi
 if [ -n "$key" ]; then
   # This also rejects an invalid key before it replaces the installed one.
@@ -160,10 +167,9 @@ fi
 
 install -m 0644 "$template" "$root$unit"
 
-path_setting() { sed -nE "s/[[:space:]]+(#.*)?\$//; s/^$1: *[\"']?([^\"']*).*/\1/p" "$root$settings" | tail -n 1; }
-data=$(path_setting data-dir)
+data=$(path_setting data-dir "$root$settings")
 rm -f "$root$data_access"
-for path in "$data" "$(path_setting wal-dir)"; do
+for path in "$data" "$(path_setting wal-dir "$root$settings")"; do
   if [[ $path == /?* && $path != "$state/data" ]]; then
     install -d "$root$unit.d"
     printf '[Unit]\nRequiresMountsFor="%s"\n' "${path//%/%%}" >>"$root$data_access"

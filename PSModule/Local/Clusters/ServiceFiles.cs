@@ -13,6 +13,7 @@ internal static class ServiceFiles
     public const string LinuxInstaller = "install-service.sh";
     public const string WindowsInstaller = "install-service.ps1";
     public const string LinuxDataDirectory = "/var/lib/kvnode/data";
+    public const string LinuxKeyFile = "/etc/kvnode/kv.key";
 
     private static readonly string[] InstallerFiles = [Unit, LinuxInstaller, WindowsInstaller];
 

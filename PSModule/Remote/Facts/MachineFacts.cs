@@ -35,6 +35,8 @@ internal sealed record MachineFacts(int Index, string Name, JoinHost Host)
     /// <summary>For example, linux-x64.</summary>
     public string System { get; init; } = string.Empty;
 
+    public bool IsWindows => System.StartsWith("win", StringComparison.Ordinal);
+
     /// <summary>The lines of dotnet --list-runtimes.</summary>
     public string[] Runtimes { get; init; } = [];
 

@@ -61,6 +61,20 @@ internal sealed record Installation(MachineFacts Machine, ProgramOffer? Programs
         && !Machine.IsEdited
         && Settings.ToString() == Machine.Settings?.ToString();
 
+    /// <summary>The settings with all that the installer would add. It edits files with the kvnode that it
+    /// installs, which may be of a release without edit-config.</summary>
+    public SettingsText CompleteSettings
+    {
+        get
+        {
+            var (key, data) = Machine.IsWindows
+                ? ("kv.key", "data")
+                : (ServiceFiles.LinuxKeyFile, ServiceFiles.LinuxDataDirectory);
+            var settings = Settings.With("cluster-key-file", key);
+            return IsUpdate ? settings : settings.With("data-dir", settings["data-dir"] ?? data);
+        }
+    }
+
     /// <summary>A rollback also undoes the operator's edits, unless they have moved the member or its
     /// data.</summary>
     public SettingsText PreviousSettings =>

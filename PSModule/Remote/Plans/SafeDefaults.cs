@@ -1,4 +1,3 @@
-using System;
 using Kv.PowerShell.Local;
 
 namespace Kv.PowerShell.Remote;
@@ -16,7 +15,7 @@ internal static class SafeDefaults
     /// <summary>The service can write this folder. It is outside of the data directory, which a restore sets
     /// aside.</summary>
     public static string AuditPath(MachineFacts machine) =>
-        machine.System.StartsWith("win", StringComparison.Ordinal)
+        machine.IsWindows
             ? machine.SettingsFolder.Replace('\\', '/') + "/audit.log"
             : "/var/lib/kvnode/audit.log";
 

@@ -55,7 +55,7 @@ internal sealed class Leftovers(Fleet fleet)
     /// <summary>Names each path, because a user's shell cannot expand a wildcard in a private folder before
     /// sudo runs.</summary>
     private static string Deletion(MachineFacts machine, string[] paths) =>
-        machine.System.StartsWith("win", StringComparison.Ordinal)
+        machine.IsWindows
             ? "run this command in PowerShell on that machine, as an administrator:\n"
                 + $"  Remove-Item -Recurse -Force -LiteralPath {Quote(paths, "''").Names()}"
             : "run this command on that machine, as root:\n"
