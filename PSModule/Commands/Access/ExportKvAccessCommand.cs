@@ -1,5 +1,6 @@
 using System.Management.Automation;
 using Kv.PowerShell.Access;
+using Kv.PowerShell.Model;
 
 namespace Kv.PowerShell.Commands;
 
@@ -23,6 +24,12 @@ public sealed class ExportKvAccessCommand : KvClusterCommandBase
     private protected override void Act()
     {
         var path = FullPath(Path);
+        if (KeyFile.FormatOf(path) is not (KvFileFormat.Yaml or KvFileFormat.Exact))
+        {
+            throw KeyFolder.Unfit(
+                $"{path} was not written, because the format is YAML. Use a name that ends in .yaml.");
+        }
+
         if (!ShouldProcess(path, $"Export the roles and users of {Used}"))
         {
             return;

@@ -51,6 +51,11 @@ Describe 'A security review' -Tag Extended {
         { Export-KvAccess "$TestDrive/denied.yaml" -Connection $anna } | Should-FailOnce KvPermissionDenied
     }
 
+    It 'does not write YAML to a file named <_>' -ForEach 'access.json', 'access.CSV' {
+        { Export-KvAccess "$TestDrive/$_" } | Should -Throw '*ends in .yaml*'
+        "$TestDrive/$_" | Should -Not -Exist
+    }
+
     It 'finds who has read or changed a key at any member, newest first' {
         $ben = Connect-KvCluster $nodes[2].ClientUrl -Credential ([pscredential]::new('ben', (ConvertTo-Password p))) -NoDefault
         $first = (Set-KvKey shop/db/host a -Connection $anna -PassThru).ModRevision
