@@ -28,6 +28,7 @@ public sealed class SimulationTests
         line => AssertPasses(ulong.Parse(line.Split(' ')[0], CultureInfo.InvariantCulture), count: 1));
 
     [Fact]
+    [Trait("Tier", "extended")]
     public void A_seed_gives_the_same_trace_twice()
     {
         for (ulong seed = 1; seed <= 10; seed++)

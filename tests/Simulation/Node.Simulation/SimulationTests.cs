@@ -64,6 +64,7 @@ public sealed class SimulationTests(ITestOutputHelper output)
     [InlineData(nameof(ForwardingFault.Loss))]
     [InlineData(nameof(ForwardingFault.LossWithoutId))]
     [InlineData(nameof(ForwardingFault.ThinLink))]
+    [Trait("Tier", "extended")]
     public void A_forwarded_change_ends_soon_and_is_repeated_only_if_it_was_lost(string fault)
     {
         var swarm = new SwarmOptions

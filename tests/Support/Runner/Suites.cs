@@ -42,6 +42,7 @@ internal sealed class Suites(IReadOnlyList<Part> chosen)
 {
     private const string Chart = "tests/EndToEnd/Torture/Chart";
     private const string Remoting = "tests/EndToEnd/Remoting";
+    private const string Specs = "tests/EndToEnd/Pester";
     private const string Wine = "tests/EndToEnd/Windows/Wine";
 
     private static readonly string[] Pwsh = ["dotnet", "pwsh", "-NoProfile", "-File"];
@@ -61,7 +62,7 @@ internal sealed class Suites(IReadOnlyList<Part> chosen)
     private static Dictionary<string, string> NativeNode =>
         new() { ["KVNODE"] = Path.GetFullPath("artifacts/kvnode-native/kvnode") };
 
-    /// <summary>Debug symbols take a quarter of the compiler's time, and only crash dumps need them.</summary>
+    /// <summary>Debug symbols take a quarter of the time, and only crash dumps need them.</summary>
     private static Job NativeBuildWithoutSymbols => new(
         "native-programs",
         "scripts/build-native.sh", "artifacts/kvnode-native", "", "-p:NativeDebugSymbols=false")
@@ -104,13 +105,16 @@ internal sealed class Suites(IReadOnlyList<Part> chosen)
         ("interop", Computing, new("workflows", ["artifacts/conda/bin/actionlint", .. Directory.GetFiles(".github/workflows")])),
 
         ("short-native-build", Background, NativeBuildWithoutSymbols),
-        ("standard long", Background, Xunit("tests/Unit/Core.FSharp.Tests")),
+        InProcess("standard extended", Background, "Unit/Core.FSharp.Tests"),
+        ("long", Background, Xunit("tests/Unit/Core.FSharp.Tests", "-long")),
         InProcess("standard extended long", Background, "Simulation/Node.Simulation"),
         ("extended", Background, Xunit("tests/Simulation/Core.Exhaustive")),
         ("long", Background, Xunit("tests/Simulation/Core.Exhaustive", "-long", Of("long"))),
         InProcess("standard extended long", Background, "Simulation/Client.Simulation"),
-        ("extended", Background,
-            Xunit("tests/Simulation/Core.Simulation") with { Variables = new() { ["KV_SIM_SEEDS"] = "500" } }),
+        ("extended", Background, Xunit("tests/Simulation/Core.Simulation") with
+        {
+            Variables = new() { ["KV_SIM_SEEDS"] = "500" },
+        }),
         ("extended", Background, Xunit("tests/Unit/Checking.Tests")),
 
         ("remoting", Clusters, OnMachines(
@@ -123,7 +127,7 @@ internal sealed class Suites(IReadOnlyList<Part> chosen)
         Live("system", "Client.Tests", "-root", isRoot: true),
         ("extended", Clusters, new("Pester-extended", [.. Pester, "-Tier", "extended"])),
         ("on-windows", Clusters, new("Windows", [.. Pester, "tests/EndToEnd/Windows"]) { Queue = "Pester-extended" }),
-        ("long", Clusters, new("Pester-long", [.. Pester, "tests/EndToEnd/Pester/DriveDifferential.Tests.ps1"])
+        ("long", Clusters, new("Pester-long", [.. Pester, $"{Specs}/DriveDifferential.Tests.ps1"])
         {
             Variables = new() { ["KV_DRIVE_COMMANDS"] = "2500" },
         }),
@@ -147,7 +151,9 @@ internal sealed class Suites(IReadOnlyList<Part> chosen)
         ("system", Alone, Xunit("tests/EndToEnd/Torture", "", Of("system")) with { IsRoot = true, TunesNodes = false }),
         ("faults interop", Alone, Xunit("tests/EndToEnd/Server.Tests", "-alone", $"{Of("faults interop")}&Runs=alone", "xUnit.ParallelizeTestCollections=false")),
         // These mostly wait for leases, so several classes run side by side.
-        ("faults interop packages", Alone, Xunit("tests/EndToEnd/Client.Tests", "-alone", $"{Of("faults interop packages")}&Runs=alone", Threads(3))),
+        ("faults interop packages", Alone, Xunit(
+            "tests/EndToEnd/Client.Tests", "-alone",
+            $"{Of("faults interop packages")}&Runs=alone", Threads(3))),
         ("interop", Alone, Xunit("tests/EndToEnd/PSModule.Tests", "-interop", Of("interop"))),
         ("releases", Alone, Xunit("tests/EndToEnd/Client.Tests", "-releases", Of("releases"))),
         ("domain", Alone, InDomain("Client.Tests")),
@@ -204,7 +210,7 @@ internal sealed class Suites(IReadOnlyList<Part> chosen)
     /// <summary>Runs these specs, or all, in a PowerShell from scripts/dev/install.sh.</summary>
     private static Job InShell(string name, string shell, params string[] specs)
     {
-        var files = specs.Select(spec => $"tests/EndToEnd/Pester/{spec}.Tests.ps1");
+        var files = specs.Select(spec => $"{Specs}/{spec}.Tests.ps1");
         return new(name, [$"artifacts/{shell}/pwsh", "-NoProfile", "-File", .. TestModule, .. files]);
     }
 

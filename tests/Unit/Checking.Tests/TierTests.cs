@@ -27,7 +27,7 @@ public sealed class TierTests
     public void The_tier_that_a_test_names_runs_its_project()
     {
         var marks = (
-            from file in Directory.GetFiles("tests", "*.cs", SearchOption.AllDirectories)
+            from file in Directory.GetFiles("tests", "*.?s", SearchOption.AllDirectories)
             from trait in Regex.Matches(File.ReadAllText(file), """Trait\("Tier", "(\w+)"\)""")
             let folders = file.Split(Path.DirectorySeparatorChar)
             select (Project: folders[2], Tier: trait.Groups[1].Value)).Distinct().ToList();

@@ -12,6 +12,7 @@ public sealed class TaskSimulationTests
     public void A_thousand_more_seeds_pass() => AssertPasses(first: 51, count: 1_000);
 
     [Fact]
+    [Trait("Tier", "extended")]
     public void A_seed_gives_the_same_trace_twice() =>
         Assert.Equal(TaskSimulator.Run(1, isTraced: true).Trace, TaskSimulator.Run(1, isTraced: true).Trace);
 

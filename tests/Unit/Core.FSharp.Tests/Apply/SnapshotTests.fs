@@ -173,6 +173,7 @@ let ``changed bytes are refused or are another state, and never an exception`` (
 [<Theory>]
 [<InlineData(false)>]
 [<InlineData(true)>]
+[<Trait("Tier", "extended")>]
 let ``a large snapshot gives the same state with one thread and with two`` (hasThread: bool) =
     let store = TestStore()
     let random = Random 7

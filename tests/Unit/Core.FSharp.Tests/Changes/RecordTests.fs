@@ -231,6 +231,7 @@ let private randomHistory (random: Random) (store: TestStore) keyCount (timeOf: 
 
 /// With many keys, large ranges are read from the history, and small ones from the keys.
 [<Property(MaxTest = 12)>]
+[<Trait("Tier", "extended")>]
 let ``pages of changes match a model before and after compactions and snapshots`` (seed: int) =
     let random = Random seed
     let store = enabled ()
@@ -330,6 +331,7 @@ let private throughBackup (state: StoreState) : StoreState =
 
 /// Few different records make runs repeat, so they merge when the run between them ends.
 [<Property(MaxTest = 20)>]
+[<Trait("Tier", "extended")>]
 let ``each row keeps its record, and only rows keep records`` (seed: int) =
     let random = Random seed
     let store = enabled ()

@@ -146,6 +146,7 @@ let ``keys with the same hash in one leaf are told apart`` () =
         Assert.Equal((key, 2L), (Text.ofBytes row.Value, row.Version))
 
 [<Property(MaxTest = 10)>]
+[<Trait("Tier", "extended")>]
 let ``defragmenting moves the arrays of versions, and changes nothing else`` (seed: int) =
     let random = Random seed
     let plain, store = TestStore(), TestStore()

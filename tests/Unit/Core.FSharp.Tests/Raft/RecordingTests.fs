@@ -84,7 +84,7 @@ type RecordingTests() =
 
     static member Seeds: obj[] list = [ for seed in 101UL .. 130UL -> [| seed |] ]
 
-    [<Theory; MemberData("Seeds")>]
+    [<Theory; MemberData("Seeds"); Trait("Tier", "extended")>]
     member _.``Random runs are repeated from recorded states and inputs``(seed: uint64) =
         let repeaters = Dictionary<NodeId, Repeater>()
         let schedule = Schedule seed
