@@ -20,13 +20,13 @@ defaults:
 jobs:
   test:
     runs-on: ubuntu-24.04
-    timeout-minutes: 30
+    timeout-minutes: 60
     steps:
       - uses: actions/checkout@v5
       - uses: actions/setup-dotnet@v5
         with:
           dotnet-version: 11.0.x
-      - run: scripts/test.sh
+      - run: scripts/test.sh --standard --extended
 
   build:
     runs-on: ubuntu-24.04

@@ -4,6 +4,7 @@ using Xunit;
 namespace Kv.Ctl.Tests;
 
 [Collection(OneByOne.Name)]
+[Trait("Tier", "extended")]
 public sealed class HealthTests
 {
     [Fact]

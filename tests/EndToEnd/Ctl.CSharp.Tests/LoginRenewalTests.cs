@@ -10,6 +10,7 @@ namespace Kv.Ctl.Tests;
 
 /// <summary>Commands log in again when their token is no longer valid. Setting a password invalidates the user's tokens.</summary>
 [Collection(OneByOne.Name)]
+[Trait("Tier", "extended")]
 public sealed class LoginRenewalTests
 {
     private const string Root = "--user=root:pw";

@@ -7,6 +7,7 @@ namespace Kv.Ctl.Tests;
 /// <summary>The commands for scheduled tasks. The client simulator has the cases of the rules.</summary>
 [Collection(OneByOne.Name)]
 [Trait("Needs", "linux")]
+[Trait("Tier", "extended")]
 public sealed class TaskTests(TwoStores servers)
 {
     private readonly RecentSchedule _recent = new();
@@ -46,7 +47,6 @@ public sealed class TaskTests(TwoStores servers)
     [InlineData("--start-within=0", "true", 128, "between 1 second and 21 days")]
     [InlineData("--time-limit=720h", "true", 128, "between 1 second and 21 days")]
     [InlineData("--dry-run", "./missing.sh", 1, "not an executable file")]
-    [Trait("Tier", "extended")]
     public async Task A_mistake_is_named_before_anything_runs(
         string flag, string program, int code, string text)
     {
@@ -60,7 +60,6 @@ public sealed class TaskTests(TwoStores servers)
     }
 
     [Fact]
-    [Trait("Tier", "extended")]
     public async Task A_run_that_is_terminated_is_interrupted_even_if_its_program_exits_with_0()
     {
         using var process = KvCtl.Begin(
@@ -76,7 +75,6 @@ public sealed class TaskTests(TwoStores servers)
     }
 
     [Fact]
-    [Trait("Tier", "extended")]
     public async Task A_new_task_runs_an_old_or_late_occurrence_only_on_request()
     {
         string[] old = ["run", "leap", "--schedule=0 0 29 2 +MON", "--schedule=0 0 29 2 +SAT"];
@@ -96,7 +94,6 @@ public sealed class TaskTests(TwoStores servers)
     }
 
     [Fact]
-    [Trait("Tier", "extended")]
     public async Task A_suspended_task_shows_its_comment_and_runs_after_it_is_resumed()
     {
         string[] print = ["--", "echo", "ran"];

@@ -13,7 +13,7 @@ BeforeAll {
     }
 }
 
-Describe 'Roles and users' {
+Describe 'Roles and users' -Tag Extended {
     BeforeAll {
         $null = New-KvRole one, two
         $null = New-KvUser piped -NoPassword
@@ -47,7 +47,7 @@ Describe 'Roles and users' {
     }
 }
 
-Describe 'Authentication' {
+Describe 'Authentication' -Tag Extended {
     BeforeAll {
         New-KvUser root (ConvertTo-SecureString toor -AsPlainText -Force)
         Grant-KvRole root root

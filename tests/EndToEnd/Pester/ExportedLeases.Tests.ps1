@@ -5,7 +5,7 @@ BeforeAll {
     $null = Connect-SpecCluster
 }
 
-Describe 'Keys with a lease' {
+Describe 'Keys with a lease' -Tag Extended {
     BeforeAll {
         $lock = Lock-KvResource dev/deploy
         $leader = Enter-KvElection dev/primary host

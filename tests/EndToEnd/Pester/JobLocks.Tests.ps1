@@ -48,7 +48,7 @@ Describe 'The lock of a job' -Tag Extended {
     }
 }
 
-Describe 'A host that reads a pipeline itself' {
+Describe 'A host that reads a pipeline itself' -Tag Extended {
     It 'receives all output that follows a lock' {
         $runspace = [runspacefactory]::CreateRunspace([initialsessionstate]::CreateDefault2())
         $runspace.Open()

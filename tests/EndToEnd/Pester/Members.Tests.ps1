@@ -5,7 +5,7 @@ BeforeAll {
     $null = Connect-SpecCluster
 }
 
-Describe 'Members' {
+Describe 'Members' -Tag Extended {
     It 'are listed with one leader' {
         (Get-KvMember).Count | Should -Be 3
         (Get-KvMember | Where-Object IsLeader).Name | Should -Match '^spec-n[123]$'

@@ -5,7 +5,7 @@ BeforeAll {
     $null = Connect-SpecCluster
 }
 
-Describe 'The user of a prefix' {
+Describe 'The user of a prefix' -Tag Extended {
     BeforeAll {
         $password = ConvertTo-SecureString secret -AsPlainText -Force
         'root', 'anna' | ForEach-Object { New-KvUser $_ $password }

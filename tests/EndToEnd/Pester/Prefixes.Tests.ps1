@@ -7,7 +7,7 @@ BeforeAll {
     function Get-Name { "$((Get-KvKey *).Key)" }
 }
 
-Describe 'A prefix that ends in a letter' {
+Describe 'A prefix that ends in a letter' -Tag Extended {
     BeforeEach {
         Remove-KvKey * -Force
         'app', 'app/x' | ForEach-Object { Set-KvKey $_ 1 }
@@ -65,7 +65,7 @@ Describe 'A prefix that ends in a letter' {
     }
 }
 
-Describe 'A key with special characters' {
+Describe 'A key with special characters' -Tag Extended {
     It '<Key> means itself, and not <Other>' -ForEach @(
         @{ Key = 'u[0]'; Other = 'u0' }, @{ Key = 'host/[::1]:80'; Other = 'host/1:80' }, @{ Key = 'port[1-5]'; Other = 'port3' }
         @{ Key = 'a`b'; Other = 'ab' }, @{ Key = 'open['; Other = 'open' }
@@ -104,7 +104,7 @@ Describe 'A key with special characters' {
     }
 }
 
-Describe 'A permission with a wildcard before its end' {
+Describe 'A permission with a wildcard before its end' -Tag Extended {
     BeforeAll { $null = Connect-SpecCluster; $null = New-KvRole shop }
 
     It 'is refused for <_>, which ends the script' -ForEach "'*/shop/*'", "'*/shop/' -Prefix", "'a/*/b'", "'shop-?/*'" {

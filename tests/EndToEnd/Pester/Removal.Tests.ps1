@@ -11,7 +11,7 @@ BeforeAll {
     }
 }
 
-Describe 'Removing a folder with a lock' {
+Describe 'Removing a folder with a lock' -Tag Extended {
     BeforeEach {
         Add-Key deploy/0 300
         Add-Key deploy/z 300
@@ -56,7 +56,7 @@ Describe 'Removing a folder with a lock' {
     }
 }
 
-Describe 'Removing piped keys' {
+Describe 'Removing piped keys' -Tag Extended {
     BeforeEach {
         Add-Key piped/ 300
         $names = 1..300 | ForEach-Object { "piped/$_" }
@@ -94,7 +94,7 @@ Describe 'Removing piped keys' {
     }
 }
 
-Describe 'Removing all keys' {
+Describe 'Removing all keys' -Tag Extended {
     It 'leaves only the records of tasks' {
         'a', 'kv-tasks', 'kv-tasks/note', 'kv-tasks/report/record', 'kv-tasks/report/z', 'z' |
             Set-KvKey -Key { $_ } -Value 1

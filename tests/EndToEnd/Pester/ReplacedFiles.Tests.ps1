@@ -11,7 +11,7 @@ BeforeAll {
 
 AfterAll { Pop-Location }
 
-Describe 'A replaced file' {
+Describe 'A replaced file' -Tag Extended {
     It 'keeps its mode, and a new file is private: <File>' -Tag Unix -ForEach @(
         @{ File = 'web.json'; Write = { Export-KvKey web.json -Prefix web/ -Force } }
         @{ File = 'web.jsonl'; Write = { Export-KvKey web.jsonl -Force } }

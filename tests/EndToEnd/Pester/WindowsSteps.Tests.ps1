@@ -52,7 +52,7 @@ BeforeAll {
     }
 }
 
-Describe 'An update on Windows' {
+Describe 'An update on Windows' -Tag Extended {
     BeforeEach {
         $windows = @{}
         $folder = "$TestDrive/$(New-Guid)"

@@ -4,13 +4,13 @@ using Xunit;
 
 namespace Kv.ClientSimulation;
 
+[Trait("Tier", "extended")]
 public sealed class SimulationTests
 {
     [Fact]
     public void A_short_run_passes() => AssertPasses(from: 1, count: 100);
 
     [Fact]
-    [Trait("Tier", "extended")]
     public void A_thousand_more_seeds_pass() => AssertPasses(from: 101, count: 1_000);
 
     [Fact]
@@ -28,7 +28,6 @@ public sealed class SimulationTests
         line => AssertPasses(ulong.Parse(line.Split(' ')[0], CultureInfo.InvariantCulture), count: 1));
 
     [Fact]
-    [Trait("Tier", "extended")]
     public void A_seed_gives_the_same_trace_twice()
     {
         for (ulong seed = 1; seed <= 10; seed++)

@@ -20,7 +20,6 @@ public sealed class AutoRetentionTests
     [InlineData(0, 0, 850, 10)]
     [InlineData(20, 1_850, 0, 10)]
     [InlineData(30, 40_000, 0, 1)]
-    [Trait("Tier", "extended")]
     public void A_writer_that_exceeds_the_budget_shortens_the_history_gradually(
         int quietDays, int valueBytes, int commentLength, int daysLeft)
     {
@@ -64,7 +63,6 @@ public sealed class AutoRetentionTests
     [InlineData(AutoCompactionOptions.Auto, 10_000_000, 30)]
     [InlineData(AutoCompactionOptions.Auto, 100_000, 2)]
     [InlineData("24h", 10_000_000, 1)]
-    [Trait("Tier", "extended")]
     public void Only_a_small_history_is_kept_for_30_days(string retention, long quota, int days)
     {
         var swarm = new SwarmOptions

@@ -7,7 +7,6 @@ using static Kv.Simulation.Runs.BackupScenario;
 
 namespace Kv.Simulation;
 
-[Trait("Tier", "extended")]
 public sealed class BackupDestinationTests
 {
     private const ulong FirstSeed = 7_000_000;

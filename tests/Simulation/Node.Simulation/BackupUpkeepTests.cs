@@ -6,7 +6,6 @@ using static Kv.Simulation.Runs.BackupScenario;
 
 namespace Kv.Simulation;
 
-[Trait("Tier", "extended")]
 public sealed class BackupUpkeepTests
 {
     private const ulong Seed = 7_100_000;

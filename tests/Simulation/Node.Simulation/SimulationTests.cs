@@ -27,13 +27,11 @@ public sealed class SimulationTests(ITestOutputHelper output)
         MustPass(Enumerable.Range(SeedCount, 20).Select(i => SwarmOptions.Of(FirstSeed + (ulong)i)));
 
     [Fact]
-    [Trait("Tier", "extended")]
     public void A_short_simulation_with_a_backup_keeps_all_rules() =>
         MustPass(
             Enumerable.Range(BackupSeeds, 6).Select(i => SwarmOptions.OfBackup(10 * (FirstSeed + (ulong)i))));
 
     [Fact]
-    [Trait("Tier", "extended")]
     public void Seeds_keep_all_rules()
     {
         var total = MustPass(Enumerable.Range(0, SeedCount).Select(i => SwarmOptions.Of(FirstSeed + (ulong)i)));
@@ -49,7 +47,6 @@ public sealed class SimulationTests(ITestOutputHelper output)
     }
 
     [Fact]
-    [Trait("Tier", "extended")]
     public void Members_with_small_disks_recover_after_a_compaction()
     {
         // The last four send a burst of appends or forwarded writes to a member that is almost full.
@@ -64,7 +61,6 @@ public sealed class SimulationTests(ITestOutputHelper output)
     [InlineData(nameof(ForwardingFault.Loss))]
     [InlineData(nameof(ForwardingFault.LossWithoutId))]
     [InlineData(nameof(ForwardingFault.ThinLink))]
-    [Trait("Tier", "extended")]
     public void A_forwarded_change_ends_soon_and_is_repeated_only_if_it_was_lost(string fault)
     {
         var swarm = new SwarmOptions
@@ -79,7 +75,6 @@ public sealed class SimulationTests(ITestOutputHelper output)
     }
 
     [Fact]
-    [Trait("Tier", "extended")]
     public void No_member_loses_a_secret_while_data_keys_are_created_and_replaced()
     {
         var total = MustPass(Enumerable.Range(1, 24).Select(seed => SwarmOptions.OfSecrets((ulong)seed)));
@@ -91,13 +86,11 @@ public sealed class SimulationTests(ITestOutputHelper output)
 
     [Theory]
     [MemberData(nameof(Hardships))]
-    [Trait("Tier", "extended")]
     public void A_healthy_majority_stays_available_and_keeps_its_leases(string hardship) =>
         MustPass(Enumerable.Range(0, int.MaxValue).Select(seed => SwarmOptions.Of((ulong)seed))
             .Where(swarm => swarm.Hardship == Enum.Parse<Hardship>(hardship)).Take(4));
 
     [Fact]
-    [Trait("Tier", "extended")]
     public void Seeds_that_once_failed_pass()
     {
         var seeds = File.ReadLines(Path.Combine(AppContext.BaseDirectory, "corpus.txt"))
@@ -107,14 +100,12 @@ public sealed class SimulationTests(ITestOutputHelper output)
     }
 
     [Fact]
-    [Trait("Tier", "extended")]
     public void Ours_replace_members_of_etcd_and_keep_all_rules()
     {
         MustPass(Enumerable.Range(0, EtcdSeeds).Select(i => SwarmOptions.OfEtcd(FirstSeed + (ulong)i)));
     }
 
     [Fact]
-    [Trait("Tier", "extended")]
     public void Machines_join_after_wipes_and_after_a_crash_at_every_step()
     {
         var total = MustPass(Enumerable.Range(0, JoinSeeds).Select(i => SwarmOptions.OfJoin(FirstSeed + (ulong)i)));
@@ -139,7 +130,6 @@ public sealed class SimulationTests(ITestOutputHelper output)
     }
 
     [Fact]
-    [Trait("Tier", "extended")]
     public void Backups_stay_exact_for_months()
     {
         // These have found errors after pruning, with wrong clocks and with damaged objects.
@@ -152,7 +142,6 @@ public sealed class SimulationTests(ITestOutputHelper output)
     [InlineData(1UL)]
     [InlineData(77UL)]
     [InlineData(4711UL)]
-    [Trait("Tier", "extended")]
     public void A_seed_is_a_run(ulong seed)
     {
         var (first, second) = (Simulator.Run(seed), Simulator.Run(seed));
@@ -165,7 +154,6 @@ public sealed class SimulationTests(ITestOutputHelper output)
     [InlineData(1UL)]
     [InlineData(77UL)]
     [InlineData(4711UL)]
-    [Trait("Tier", "extended")]
     public void A_seed_is_the_same_run_when_it_is_recorded_and_every_member_replays_it(ulong seed)
     {
         var directory = Directory.CreateTempSubdirectory("kv-recorded-seed-").FullName;

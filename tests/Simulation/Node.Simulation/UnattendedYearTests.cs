@@ -8,7 +8,6 @@ namespace Kv.Simulation;
 
 /// <summary>A year of light load on unequal disks, with the retention of --join. The clocks skip the hours
 /// between the writes. Without compaction, the smallest disk would be full within a month.</summary>
-[Trait("Tier", "extended")]
 public sealed class UnattendedYearTests
 {
     [Theory]

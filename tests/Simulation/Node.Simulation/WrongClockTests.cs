@@ -115,7 +115,6 @@ public sealed class WrongClockTests
     [InlineData(2, 400)]
     [InlineData(3, 400)]
     [InlineData(3, -400)]
-    [Trait("Tier", "extended")]
     public void An_uploader_whose_clock_is_wrong_for_days_costs_no_snapshot(int members, int days)
     {
         var cluster = new BackupScenario(members, seed: 1);

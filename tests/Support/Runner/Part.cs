@@ -13,13 +13,13 @@ internal sealed record Part(
 
     private const string SdkOnly = "Tier!=interop&Tier!=system&Tier!=packages&Tier!=releases&Tier!=domain";
     private const int BuildMinutes = 3;
-    private const int CiMinutes = 23;
+    private const int CiMinutes = 25;
 
     public static readonly Part[] All =
     [
-        new("standard", 2, "unit tests, short simulations and quick tests of real clusters",
+        new("standard", 2, "unit tests and quick tests of real clusters",
             Filter: $"{Plain}&Tier!=extended"),
-        new("extended", 12, "the checker, all simulators, and slower tests",
+        new("extended", 20, "the checker, all simulators, and slower tests",
             Filter: $"{Plain}&Tier=extended"),
         new("faults", 10, "tests that mostly wait for failures, restarts and expiries",
             Filter: $"(Tier=faults|Runs=alone)&{SdkOnly}"),

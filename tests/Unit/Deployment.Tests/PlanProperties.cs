@@ -3,7 +3,6 @@ using static Deployment.Tests.Given;
 namespace Deployment.Tests;
 
 /// <summary>Applies the plans for generated machines to a model of their services and data.</summary>
-[Trait("Tier", "extended")]
 public sealed class PlanProperties
 {
     private static readonly string[] States =

@@ -10,7 +10,8 @@ namespace ServerTests.Packaging;
 internal sealed class WorkflowRun(ReleaseClone clone, string[] systems)
 {
     /// <summary>The tier packages runs inside test.sh, and builds its release with release.sh.</summary>
-    private static readonly string[] AlreadyRun = ["scripts/test.sh", "scripts/release.sh"];
+    private static readonly string[] AlreadyRun =
+        ["scripts/test.sh --standard --extended", "scripts/release.sh"];
 
     private static readonly string?[] TrueConditions =
         [null, "github.event_name == 'push'", "github.ref_type == 'tag'"];

@@ -2,17 +2,16 @@ using Xunit;
 
 namespace Kv.ClientSimulation;
 
+[Trait("Tier", "extended")]
 public sealed class TaskSimulationTests
 {
     [Fact]
     public void A_short_run_passes() => AssertPasses(first: 1, count: 50);
 
     [Fact]
-    [Trait("Tier", "extended")]
     public void A_thousand_more_seeds_pass() => AssertPasses(first: 51, count: 1_000);
 
     [Fact]
-    [Trait("Tier", "extended")]
     public void A_seed_gives_the_same_trace_twice() =>
         Assert.Equal(TaskSimulator.Run(1, isTraced: true).Trace, TaskSimulator.Run(1, isTraced: true).Trace);
 

@@ -107,6 +107,7 @@ public sealed class JwtTests : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "extended")]
     public async Task A_token_of_another_key_or_method_is_refused()
     {
         var clock = new FakeTimeProvider(DateTimeOffset.UtcNow);

@@ -81,6 +81,7 @@ public sealed class KerberosFormatTests
     }
 
     [Fact]
+    [Trait("Tier", "extended")]
     public void Damaged_input_causes_only_the_expected_errors()
     {
         var random = new Random(TestSeed.Value);

@@ -58,6 +58,7 @@ public sealed class EtcdEntryTests
     }
 
     [Fact]
+    [Trait("Tier", "extended")]
     public void Every_member_hashes_a_password_alike()
     {
         var hash = EtcdPasswords.Hash("secret", [.. Enumerable.Range(100, 16).Select(i => (byte)i)]);

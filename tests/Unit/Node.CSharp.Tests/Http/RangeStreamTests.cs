@@ -40,6 +40,7 @@ public sealed class RangeStreamTests(NodeFixture fixture) : IClassFixture<NodeFi
     }
 
     [Fact]
+    [Trait("Tier", "extended")]
     public async Task What_is_written_meanwhile_is_not_seen()
     {
         await FillAsync("pinned/", 60, 100_000);

@@ -115,6 +115,7 @@ public sealed class SnapshotTransferTests
     }
 
     [Fact]
+    [Trait("Tier", "extended")]
     public async Task A_snapshot_without_progress_is_given_up_by_its_receiver()
     {
         using var giveUp = new CancellationTokenSource();
@@ -132,6 +133,7 @@ public sealed class SnapshotTransferTests
     }
 
     [Fact]
+    [Trait("Tier", "extended")]
     public async Task A_snapshot_without_progress_is_given_up_by_its_sender()
     {
         await using var a = new TestMember(1, WithShortTimeouts);

@@ -133,6 +133,7 @@ public sealed class DamagedRecordingTests : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "extended")]
     public void Whatever_is_changed_is_told_in_some_way_and_breaks_nothing()
     {
         var whole = _member.Disk.Content(Segment);

@@ -114,6 +114,7 @@ public sealed class EtcdFileReaderTests
     }
 
     [Fact]
+    [Trait("Tier", "extended")]
     public void No_changed_byte_and_no_cut_can_do_more_than_be_refused()
     {
         var store = new TestStore();

@@ -54,6 +54,7 @@ public sealed class DamageTests
     }
 
     [Fact]
+    [Trait("Tier", "extended")]
     public void EveryFlippedByteOfAnEarlierSegmentIsNamed()
     {
         var disk = Build(out _, out _);
@@ -68,6 +69,7 @@ public sealed class DamageTests
     }
 
     [Fact]
+    [Trait("Tier", "extended")]
     public void EveryFlippedByteOfTheNewestSegmentIsDamageIfItWasDurableElseCut()
     {
         var disk = Build(out var synced, out var all);
