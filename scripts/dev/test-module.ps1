@@ -1,14 +1,14 @@
 #!/usr/bin/env pwsh
 # Runs the module's Pester tests (tests/EndToEnd/Pester) on a shared cluster.
-#   dotnet tool restore; DOTNET_ROLL_FORWARD=Major dotnet pwsh scripts/dev/test-module.ps1 [FILE...] [-Tier standard|extended] [-ResultPath FILE]
+#   dotnet tool restore; DOTNET_ROLL_FORWARD=Major dotnet pwsh scripts/dev/test-module.ps1 [FILE...] [-Tier TIER] [-ResultPath FILE]
 # It also runs in PowerShell 7.2 and Windows PowerShell 5.1, for example: artifacts/pwsh72/pwsh scripts/dev/test-module.ps1
 # ResultPath is a report file in NUnit 2.5 format. The exit code is 1 if a test failed.
 [CmdletBinding(PositionalBinding = $false)]
 param(
     [Parameter(ValueFromRemainingArguments)] [string[]] $Path,
     [string] $ResultPath,
-    # Only the specs without the tag Extended, or only those with it.
-    [ValidateSet('standard', 'extended')] [string] $Tier,
+    # Only the specs with this tag. The standard ones have neither.
+    [ValidateSet('standard', 'extended', 'faults')] [string] $Tier,
     # For scripts/test.sh, which has built the programs and restored Pester.
     [switch] $NoBuild,
     # For tests/EndToEnd/Remoting, which installs its own clusters.
@@ -48,9 +48,9 @@ function Test-Administrator {
 $configuration = New-PesterConfiguration
 $configuration.Run.Path = $Path
 $configuration.Run.PassThru = $true
-if ($Tier -eq 'extended') { $configuration.Filter.Tag = 'Extended' }
+if ($Tier -in 'extended', 'faults') { $configuration.Filter.Tag = $Tier }
 $configuration.Filter.ExcludeTag = @(
-    if ($Tier -eq 'standard') { 'Extended' }
+    if ($Tier -eq 'standard') { 'Extended', 'Faults' }
     if (-not $IsLinux) { 'Linux' }
     if ($IsWindows) { 'Unix' }
     if ($isDesktop) { 'Core' } else { 'Desktop' }

@@ -2,7 +2,7 @@
 
 BeforeAll { . "$PSScriptRoot/common.ps1" }
 
-Describe 'A continuous backup' -Tag Extended {
+Describe 'A continuous backup' -Tag Faults {
     BeforeAll {
         $page = Get-Content "$PSScriptRoot/../../../docs/backups.md" -Raw
         $undo, $list, $create, $restore, $return = [regex]::Matches($page, '(?s)```powershell\r?\n(.*?)```') | ForEach-Object {
@@ -67,7 +67,7 @@ Describe 'A continuous backup' -Tag Extended {
     }
 }
 
-Describe 'A backup that has never worked' -Tag Extended {
+Describe 'A backup that has never worked' -Tag Faults {
     AfterAll { Save-NodeLog failing; Remove-KvCluster failing -Force -Confirm:$false -ErrorAction Ignore }
 
     It 'is late, and tells only root why' {

@@ -5,7 +5,7 @@ BeforeAll {
     $connection = Connect-SpecCluster
 }
 
-Describe 'A lost lock' -Tag Extended {
+Describe 'A lost lock' -Tag Faults {
     It 'kills the child of a wrapper script' {
         Set-Content $TestDrive/child.ps1 '$PID; Start-Sleep 600'
         $child = (Get-SpecShell "$TestDrive/child.ps1" | ForEach-Object { "`"$_`"" }) -join ' '
@@ -28,7 +28,7 @@ Describe 'A lost lock' -Tag Extended {
     }
 }
 
-Describe 'The programs of a block' -Tag Extended, Linux {
+Describe 'The programs of a block' -Tag Faults, Linux {
     It 'may leave a service running: <_>' -ForEach 'Use-KvLock service { work }', '1 | ForEach-Object { Use-KvLock service { work } }' {
         Set-Content $TestDrive/starter.ps1 @(
             "$(Get-TimeLimitScript)Import-Module '$((Get-Module Kv).Path)'"

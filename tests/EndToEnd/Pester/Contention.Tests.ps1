@@ -37,7 +37,7 @@ BeforeAll {
 
 AfterAll { Remove-SpecCluster crowd }
 
-Describe 'Twenty contenders' -Tag Extended, Unix, Core {
+Describe 'Twenty contenders' -Tag Faults, Unix, Core {
     It 'never exceed the limit, and lose no update' {
         Set-Content $TestDrive/contend.ps1 $contend
         $shell = (Get-Process -Id $PID).Path

@@ -6,7 +6,7 @@ BeforeAll {
     $registry = $connection.Endpoint[0]
 }
 
-Describe 'A discovery token' -Tag Extended {
+Describe 'A discovery token' -Tag Faults {
     AfterEach { Remove-SpecCluster found }
 
     It 'connects new nodes to a cluster, and lists them: <_>' -ForEach @(
@@ -52,7 +52,7 @@ Describe 'A discovery token' -Tag Extended {
     }
 }
 
-Describe 'New-KvClusterConfig' -Tag Extended {
+Describe 'New-KvClusterConfig' -Tag Faults {
     It 'writes the same files as new-cluster-config.sh' -Tag Unix, Linux {
         $url = (New-KvDiscoveryToken 3 -Registry $registry).Url
         $machines = 'core-01', 'core-02', 'core-03'

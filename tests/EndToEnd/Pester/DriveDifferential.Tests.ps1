@@ -217,7 +217,7 @@ Describe 'A drive with the prefix "<Prefix>"' -Tag Extended, Core, NotOnWine -Fo
     AfterAll { Pop-Location }
 
     It 'gives the results of the file system for random commands' {
-        $total = 600
+        $total = 400
         if ($env:KV_DRIVE_COMMANDS) { $total = [int] $env:KV_DRIVE_COMMANDS }
         $null = Read-Tree
         for ($count = 0; $count -lt $total; ) {

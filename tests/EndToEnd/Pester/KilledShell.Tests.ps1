@@ -1,6 +1,6 @@
 # Tests that the programs of a block end when their shell is killed. tests/EndToEnd/Windows has the same for Windows.
 
-Describe 'A shell that is killed' -Tag Extended, Linux {
+Describe 'A shell that is killed' -Tag Faults, Linux {
     BeforeAll {
         . "$PSScriptRoot/common.ps1"
         $connection = Connect-SpecCluster

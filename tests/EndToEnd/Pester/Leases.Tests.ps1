@@ -15,7 +15,7 @@ BeforeAll {
     }
 }
 
-Describe 'A lease' -Tag Extended {
+Describe 'A lease' -Tag Faults {
     It 'is granted, shown with its keys, renewed and revoked with them' {
         $lease = New-KvLease 600
         $lease.Id | Should -Be $lease.LeaseId

@@ -6,7 +6,7 @@ BeforeAll {
     $ConfirmPreference = 'None'
 }
 
-Describe 'A single node' -Tag Extended {
+Describe 'A single node' -Tag Faults {
     AfterAll { Remove-SpecCluster solo }
 
     It 'keeps its data through all its states' {
@@ -32,7 +32,7 @@ Describe 'A single node' -Tag Extended {
     }
 }
 
-Describe 'Three nodes' -Tag Extended {
+Describe 'Three nodes' -Tag Faults {
     BeforeAll { $null = New-KvCluster roll -Count 3 | Start-KvNode -PassThru | Connect-KvCluster }
 
     AfterAll { Remove-SpecCluster roll }
@@ -78,7 +78,7 @@ Describe 'Three nodes' -Tag Extended {
     }
 }
 
-Describe 'A cluster that replaces a member' -Tag Extended {
+Describe 'A cluster that replaces a member' -Tag Faults {
     BeforeAll {
         $folder = (New-KvCluster swap -Count 3 | Start-KvNode -PassThru)[0].ClusterPath
         Stop-KvNode swap-n1

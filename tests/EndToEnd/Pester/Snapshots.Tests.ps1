@@ -9,7 +9,7 @@ BeforeAll {
 }
 
 Describe 'A snapshot' {
-    It 'is saved, inspected and restored to a new cluster' -Tag Extended {
+    It 'is saved, inspected and restored to a new cluster' -Tag Faults {
         $revision = (Set-KvKey b/20 v20 -PassThru).ModRevision
         $saved = Save-KvSnapshot $TestDrive/b.db
         $saved.Name | Should -Be 'b.db'
@@ -58,7 +58,7 @@ Describe 'A snapshot' {
         { Save-KvSnapshot $TestDrive/broken.db -Force } | Should -Throw -ErrorId 'KvFileFailed*' -ExpectedMessage '*a broken link*'
     }
 
-    It 'causes an error if it is damaged' -Tag Extended {
+    It 'causes an error if it is damaged' -Tag Faults {
         Set-Content $TestDrive/bad.db 'no snapshot'
         { Get-KvSnapshot $TestDrive/bad.db } | Should -Throw -ErrorId 'KvSnapshotInvalid*'
     }
@@ -74,7 +74,7 @@ Describe 'A snapshot' {
         (Get-Item $TestDrive/private.*).UnixMode | Should -Be '-rw-------', '-rw-------'
     }
 
-    It 'replaces a file with -Force, and leaves no other file' -Tag Extended {
+    It 'replaces a file with -Force, and leaves no other file' -Tag Faults {
         $folder = New-Item -ItemType Directory $TestDrive/replaced
         $path = Join-Path $folder backup.db
         $revision = (Set-KvKey saved then -PassThru).ModRevision
@@ -87,7 +87,7 @@ Describe 'A snapshot' {
         Get-ChildItem $folder -Name -Force | Should -BeExactly backup.db
     }
 
-    It 'is restored to the data directory of one member' -Tag Extended {
+    It 'is restored to the data directory of one member' -Tag Faults {
         $null = Save-KvSnapshot $TestDrive/one.db
         $member = @{
             Name = 'a'
@@ -115,7 +115,7 @@ Describe 'An export' {
         Get-KvKey b/ -Prefix -CountOnly | Should -Be 20
     }
 
-    It 'is imported byte for byte in few transactions' -Tag Extended {
+    It 'is imported byte for byte in few transactions' -Tag Faults {
         $path = "$TestDrive/exact.jsonl"
         1..250 | ForEach-Object { [pscustomobject]@{ Key = "export/$_"; Value = "line`n$_" } } | Set-KvKey
         Set-KvKey export/bytes ([byte[]](0..255))
@@ -154,7 +154,7 @@ Describe 'An export' {
     }
 }
 
-Describe 'A restore of three nodes' -Tag Extended {
+Describe 'A restore of three nodes' -Tag Faults {
     BeforeAll {
         $ConfirmPreference = 'None'
         $revision = (Set-KvKey saved now -PassThru).ModRevision

@@ -25,7 +25,7 @@ BeforeAll {
     }
 }
 
-Describe 'A profile' -Tag Extended {
+Describe 'A profile' -Tag Faults {
     BeforeAll {
         $first = Start-Cluster first
         $second = Start-Cluster second $first.HexClusterId
@@ -185,7 +185,7 @@ Describe 'A profile' -Tag Extended {
     }
 }
 
-Describe 'A local cluster that is restored in place with other members' -Tag Extended {
+Describe 'A local cluster that is restored in place with other members' -Tag Faults {
     BeforeAll {
         $ConfirmPreference = 'None'
         $nodes = New-KvCluster moved -Count 2 3>$null | Start-KvNode -PassThru

@@ -21,7 +21,7 @@ AfterAll {
     Remove-SpecCluster dev
 }
 
-Describe 'An object from another cluster' -Tag Extended {
+Describe 'An object from another cluster' -Tag Faults {
     BeforeAll {
         $null = New-PSDrive dev KvStore '' -Connection dev -Scope Global
         $null = New-PSDrive prod KvStore '' -Scope Global
@@ -161,7 +161,7 @@ Describe 'An object from another cluster' -Tag Extended {
     }
 }
 
-Describe 'After a failed Connect-KvCluster, a script' -Tag Extended {
+Describe 'After a failed Connect-KvCluster, a script' -Tag Faults {
     It '<Result>: <Statement>' -ForEach @(
         @{ Result = 'ends'; Statement = 'Connect-KvCluster $down' }
         @{ Result = 'ends'; Statement = 'Connect-KvCluster $down -ErrorAction Stop' }
@@ -201,7 +201,7 @@ Describe 'After a failed Connect-KvCluster, a script' -Tag Extended {
     }
 }
 
-Describe 'The default cluster' -Tag Extended {
+Describe 'The default cluster' -Tag Faults {
     BeforeAll { $start = '$null = Get-KvNode dev-* | Start-KvNode' }
     BeforeEach { $env:ETCDCTL_ENDPOINTS = $prod.Endpoint -join ',' }
     AfterEach { $env:ETCDCTL_ENDPOINTS = $null }
@@ -229,7 +229,7 @@ Describe 'The default cluster' -Tag Extended {
     }
 }
 
-Describe 'A secret from another cluster' -Tag Extended {
+Describe 'A secret from another cluster' -Tag Faults {
     BeforeAll { Set-KvKey vaulted/a dev -Secret -Connection $dev }
     AfterAll { Remove-KvKey vaulted/a -Connection $dev }
 
@@ -241,7 +241,7 @@ Describe 'A secret from another cluster' -Tag Extended {
     }
 }
 
-Describe 'A vault that names no cluster' -Tag Extended {
+Describe 'A vault that names no cluster' -Tag Faults {
     BeforeAll {
         # Each script has its own instance of the vault's module, like a new shell.
         function Invoke-VaultScript([string] $Script) {
@@ -295,7 +295,7 @@ Describe 'A vault that names no cluster' -Tag Extended {
     }
 }
 
-Describe 'The name of a cluster' -Tag Extended {
+Describe 'The name of a cluster' -Tag Faults {
     It 'is in the table of connections, and selects one' {
         $dev | Out-String -Width 80 | Should -Match 'ClusterName(?s:.*) dev '
         (Get-KvMember -Connection dev).Name | Should -Be dev-n1
@@ -317,7 +317,7 @@ Describe 'The name of a cluster' -Tag Extended {
     }
 }
 
-Describe 'Repeated connections' -Tag Extended {
+Describe 'Repeated connections' -Tag Faults {
     It 'stay open only while they are in use' {
         $output = Invoke-Script {
             $kept = Connect-KvCluster dev

@@ -11,7 +11,7 @@ BeforeAll {
     }
 }
 
-Describe 'A read without a response' -Tag Extended {
+Describe 'A read without a response' -Tag Faults {
     It 'ends the script: <_>' -ForEach @(
         'if (-not (Test-KvKey cfg)) { "default" }'
         '$row = Get-KvKey cfg -ErrorAction Ignore'

@@ -47,6 +47,7 @@ public sealed class SimulationTests(ITestOutputHelper output)
     }
 
     [Fact]
+    [Trait("Tier", "long")]
     public void Members_with_small_disks_recover_after_a_compaction()
     {
         // The last four send a burst of appends or forwarded writes to a member that is almost full.
@@ -130,6 +131,7 @@ public sealed class SimulationTests(ITestOutputHelper output)
     }
 
     [Fact]
+    [Trait("Tier", "long")]
     public void Backups_stay_exact_for_months()
     {
         // These have found errors after pruning, with wrong clocks and with damaged objects.

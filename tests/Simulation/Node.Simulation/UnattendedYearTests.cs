@@ -8,6 +8,7 @@ namespace Kv.Simulation;
 
 /// <summary>A year of light load on unequal disks, with the retention of --join. The clocks skip the hours
 /// between the writes. Without compaction, the smallest disk would be full within a month.</summary>
+[Trait("Tier", "long")]
 public sealed class UnattendedYearTests
 {
     [Theory]

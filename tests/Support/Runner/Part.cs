@@ -19,9 +19,9 @@ internal sealed record Part(
     [
         new("standard", 2, "unit tests and quick tests of real clusters",
             Filter: $"{Plain}&Tier!=extended"),
-        new("extended", 20, "the checker, all simulators, and slower tests",
+        new("extended", 15, "the checker, all simulators, and slower tests",
             Filter: $"{Plain}&Tier=extended"),
-        new("faults", 10, "tests that mostly wait for failures, restarts and expiries",
+        new("faults", 15, "tests of failures, restarts, restores and expiries",
             Filter: $"(Tier=faults|Runs=alone)&{SdkOnly}"),
         new("interop", 20, "tests with etcd, other clients, Chromium and S3",
             "conda etcd compiler clients", "Tier=interop&Tier!=system&Tier!=domain"),

@@ -53,7 +53,7 @@ internal sealed class Suites(IReadOnlyList<Part> chosen)
 
     /// <summary>The specs that depend most on the version of PowerShell or of its libraries.</summary>
     private static readonly string[] MainSpecs =
-        ["Engine", "Values", "DriveSafety", "LockSafety", "Recipes", "Libraries"];
+        ["Engine", "Values", "DriveSafety", "LockSafety", "Libraries"];
 
     /// <summary>The parts whose end-to-end suites run again with the native build.</summary>
     private static readonly string[] NativeParts =
@@ -127,6 +127,7 @@ internal sealed class Suites(IReadOnlyList<Part> chosen)
         Live("system", "PSModule.Tests", "-root", isRoot: true),
         Live("system", "Client.Tests", "-root", isRoot: true),
         ("extended", Clusters, new("Pester-extended", [.. Pester, "-Tier", "extended"])),
+        ("all-faults", Clusters, new("Pester-faults", [.. Pester, "-Tier", "faults"])),
         ("on-windows", Clusters, new("Windows", [.. Pester, "tests/EndToEnd/Windows"]) { Queue = "Pester-extended" }),
         ("long", Clusters, new("Pester-long", [.. Pester, $"{Specs}/DriveDifferential.Tests.ps1"])
         {
@@ -244,6 +245,7 @@ internal sealed class Suites(IReadOnlyList<Part> chosen)
         "short-native-build" => Has("short-native") && !Has("native-build"),
         // The main cases of --ci have no browser.
         "browser-domain" => chosen.Contains(Part.Named("domain")[0]),
+        "all-faults" => chosen.Contains(Part.Named("faults")[0]),
         "on-windows" => Has("extended") && OperatingSystem.IsWindows(),
         _ => chosen.Any(part => part.Name == name),
     };

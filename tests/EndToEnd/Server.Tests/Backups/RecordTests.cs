@@ -5,6 +5,7 @@ namespace ServerTests.Backups;
 
 /// <summary>The records of revisions and the ids of changes go wherever the keys go.</summary>
 [Trait("Needs", "linux")]
+[Trait("Tier", "faults")]
 public sealed class RecordTests : BackupTestBase
 {
     private const string Root = "--user=root:pw";
@@ -14,6 +15,7 @@ public sealed class RecordTests : BackupTestBase
     private readonly string _change = ChangeClient.Puts("app/", count: 200, "v");
 
     [Fact]
+    [Trait("Tier", "ci")]
     public async Task Records_survive_a_restart_and_reach_a_new_member_in_a_snapshot()
     {
         using var cluster = await TestCluster.StartAsync(

@@ -41,6 +41,7 @@ public sealed class MonitoringTests : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "faults")]
     public async Task A_member_without_a_quorum_is_alive_and_not_ready()
     {
         var ports = Ports.Free(7);

@@ -46,6 +46,7 @@ public sealed class ObservingTests : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "faults")]
     public async Task Slow_calls_are_told_once_a_second_with_how_many_more_there_were()
     {
         using var node = await StartAsync("--warning-unary-request-duration", "1us");

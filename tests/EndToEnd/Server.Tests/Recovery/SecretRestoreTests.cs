@@ -8,6 +8,7 @@ namespace ServerTests.Recovery;
 
 /// <summary>The original clusters have other parent directories than the restored ones, as on other
 /// machines.</summary>
+[Trait("Tier", "faults")]
 public sealed class SecretRestoreTests : BackupTestBase
 {
     private const string Key = "db/password";
@@ -19,6 +20,7 @@ public sealed class SecretRestoreTests : BackupTestBase
     private string SavedKeys => Path.Combine(Folder, "kv.data-keys");
 
     [Fact]
+    [Trait("Tier", "ci")]
     public async Task An_encrypted_backup_restores_secrets_after_both_keys_were_replaced()
     {
         var (keyFile, oldKey, newKey) = (Path.Combine(Folder, "backup.key"), NewKey(), NewKey());
@@ -69,6 +71,7 @@ public sealed class SecretRestoreTests : BackupTestBase
     }
 
     [Fact]
+    [Trait("Tier", "ci")]
     public async Task A_snapshot_needs_the_current_data_key_or_the_consent_to_lose_its_secrets()
     {
         using var cluster = await TestCluster.StartAsync(1);

@@ -261,6 +261,7 @@ public sealed class AuthWalkTests(ITestOutputHelper output)
     [Theory]
     [InlineData("simple")]
     [InlineData("jwt")]
+    [Trait("Tier", "faults")]
     public async Task No_call_accepts_an_outdated_token(string kind)
     {
         using var cluster = TestCluster.Plan(1, "--bcrypt-cost=4");

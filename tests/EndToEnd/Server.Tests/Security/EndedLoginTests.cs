@@ -4,6 +4,7 @@ using Xunit;
 
 namespace ServerTests;
 
+[Trait("Tier", "faults")]
 public sealed class EndedLoginTests
 {
     private static readonly string Watch =
@@ -14,6 +15,7 @@ public sealed class EndedLoginTests
     [Theory]
     [InlineData("/v3/auth/user/changepw", "invalid auth token")]
     [InlineData("/console/api/signout", "the user has signed out")]
+    [Trait("Tier", "ci")]
     public async Task A_watch_and_an_observer_end_with_their_login(string ending, string reason)
     {
         using var cluster = await StartAsync();

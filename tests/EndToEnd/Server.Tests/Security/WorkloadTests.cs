@@ -56,6 +56,7 @@ public sealed class WorkloadTests : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "faults")]
     public async Task Kvctl_gets_a_token_from_each_source_or_names_the_problem()
     {
         await _cluster.StartAsync();
@@ -108,6 +109,7 @@ public sealed class WorkloadTests : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "faults")]
     public async Task Connecting_with_a_wait_outlasts_a_request_that_gets_no_token()
     {
         await _cluster.StartAsync();
@@ -197,6 +199,7 @@ public sealed class WorkloadTests : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "faults")]
     public async Task Withdrawn_access_ends_calls_and_streams_and_only_the_log_has_the_reason()
     {
         await _cluster.StartAsync("--log-level=debug");

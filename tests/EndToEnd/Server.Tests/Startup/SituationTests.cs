@@ -6,6 +6,7 @@ using Xunit;
 namespace ServerTests;
 
 /// <summary>One table of situations, in each of which <c>kvnode check</c> must predict the start.</summary>
+[Trait("Tier", "faults")]
 public sealed class SituationTests : IDisposable
 {
     private readonly List<IDisposable> _running = [];
@@ -59,6 +60,7 @@ public sealed class SituationTests : IDisposable
     [Trait("Wine", "unsupported")]
     [InlineData("hosts of two clusters", "refuse", "failed", "the hosts belong to different clusters")]
     [InlineData("hosts of another cluster", "recover", "warning", "--join lists another one")]
+    [Trait("Tier", "ci")]
     public Task They_also_agree_about_joining(string situation, string start, string grade, string text) =>
         The_check_and_the_start_agree(situation, start, grade, text);
 

@@ -4,9 +4,11 @@ using Xunit;
 
 namespace ServerTests;
 
+[Trait("Tier", "faults")]
 public sealed class RestoredRevisionTests
 {
     [Fact]
+    [Trait("Tier", "ci")]
     public async Task A_restore_raises_the_revision_beyond_earlier_restores_and_equally_for_all_members()
     {
         using var cluster = await TestCluster.StartAsync(1);
