@@ -34,7 +34,7 @@ public sealed partial class BackupDocsTests : IDisposable
             set -eux
             cd {{_directory}}
             PATH={{Path.GetDirectoryName(Tools.Etcd)}}:{{Path.GetDirectoryName(Tools.KvNode)}}:$PATH
-            trap 'kill $(jobs -p) || true; cat node.log >&2' EXIT
+            trap 'kill $(jobs -p) || true; wait; cat node.log >&2' EXIT
             start() { # runs a node instead of the previous one, until it has a backup with a key
               kill $(jobs -p) 2>/dev/null || true
               wait
