@@ -2,7 +2,8 @@ using static Runner.Phase;
 
 namespace Runner;
 
-/// <summary>Phases run one after another, so that work that only computes does not delay live clusters.</summary>
+/// <summary>All phases except <see cref="Background"/> run one after another, so that work that only
+/// computes does not delay live clusters.</summary>
 internal enum Phase
 {
     Building,
@@ -243,10 +244,12 @@ internal sealed class Suites(IReadOnlyList<Part> chosen)
         "strict" => Has("standard") && Environment.GetEnvironmentVariable("STRICT_BUILD") == "1",
         "native-build" => Has("native") || (Has("chart") && !HasGivenNode),
         "short-native-build" => Has("short-native") && !Has("native-build"),
-        // The main cases of --ci have no browser.
-        "browser-domain" => chosen.Contains(Part.Named("domain")[0]),
-        "all-faults" => chosen.Contains(Part.Named("faults")[0]),
+        "browser-domain" => HasAllCasesOf("domain"),
+        "all-faults" => HasAllCasesOf("faults"),
         "on-windows" => Has("extended") && OperatingSystem.IsWindows(),
         _ => chosen.Any(part => part.Name == name),
     };
+
+    /// <summary>Whether the whole part was chosen. --ci chooses only its main cases.</summary>
+    private bool HasAllCasesOf(string name) => chosen.Contains(Part.Named(name).Single());
 }
