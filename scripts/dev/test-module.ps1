@@ -7,7 +7,7 @@
 param(
     [Parameter(ValueFromRemainingArguments)] [string[]] $Path,
     [string] $ResultPath,
-    # Only the specs with this tag. The standard ones have neither.
+    # Selects the specs with the tag Extended or Faults. Standard selects those without these tags.
     [ValidateSet('standard', 'extended', 'faults')] [string] $Tier,
     # For scripts/test.sh, which has built the programs and restored Pester.
     [switch] $NoBuild,

@@ -61,8 +61,8 @@ internal sealed record Installation(MachineFacts Machine, ProgramOffer? Programs
         && !Machine.IsEdited
         && Settings.ToString() == Machine.Settings?.ToString();
 
-    /// <summary>The settings with all that the installer would add. It edits files with the kvnode that it
-    /// installs, which may be of a release without edit-config.</summary>
+    /// <summary>The settings, including those that the installer would otherwise add with kvnode
+    /// edit-config. The kvnode of the previous release lacks that command.</summary>
     public SettingsText CompleteSettings
     {
         get

@@ -13,7 +13,7 @@ internal sealed record Part(
 
     private const string SdkOnly = "Tier!=interop&Tier!=system&Tier!=packages&Tier!=releases&Tier!=domain";
     private const int BuildMinutes = 3;
-    private const int CiMinutes = 25;
+    private const int CiMinutes = 29;
 
     public static readonly Part[] All =
     [
