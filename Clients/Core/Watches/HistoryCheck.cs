@@ -92,7 +92,7 @@ internal sealed class HistoryCheck(
             }
             catch (Exception problem) when (problem.Is(FailureKind.Compacted))
             {
-                _counted = (next - 1, null);
+                _counted = (next - 1, history.KeyCount);
             }
         }
 

@@ -26,6 +26,9 @@ internal sealed class WatchHistory
     /// <summary>The watched cluster; null before the first response.</summary>
     public ulong? ClusterId { get; private set; }
 
+    /// <summary>The number of keys after the last event; null unless the watch began with a read.</summary>
+    public long? KeyCount => _keys;
+
     /// <summary>Whether the watch follows restores, and has not yet asked which clusters its own
     /// replaces.</summary>
     public bool NeedsReplacedClusters => _keys is not null && _listedFor != ClusterId;
