@@ -1,5 +1,6 @@
 using System.Text;
 using Harness;
+using Kv.Ctl.Tests.Comparison;
 using Xunit;
 
 namespace Kv.Ctl.Tests;
@@ -55,7 +56,8 @@ public sealed class ConnectionTests : IDisposable
 
         Assert.Contains("(--command-timeout)", hasty.Error, StringComparison.Ordinal);
         var result = await patient;
-        Assert.Equal((0, "OK\n", ""), (result.ExitCode, result.Output, result.Error));
+        var errors = InProcess.SlowServer().Replace(result.Error, "");
+        Assert.Equal((0, "OK\n", ""), (result.ExitCode, result.Output, errors));
 
         Task<CommandResult> PutAsync(string limit) =>
             Command.TryAsync(Cli.Program, $"--endpoints={url}", "--user=root:secret", "--dial-timeout=4s", limit, "put", "a", "1");

@@ -37,5 +37,5 @@ internal static partial class InProcess
 
     /// <summary>The notice about a server that does not respond within a moment, which may be any server on a busy machine.</summary>
     [GeneratedRegex("^.* does not respond; trying for .*\n", RegexOptions.Multiline)]
-    private static partial Regex SlowServer();
+    public static partial Regex SlowServer();
 }

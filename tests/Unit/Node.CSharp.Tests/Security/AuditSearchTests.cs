@@ -109,7 +109,7 @@ public sealed class AuditSearchTests : IDisposable
                     select $"{Put},\"revision\":{i},\"pad\":\"{padding}\"";
         Append(Rotated(1_200), 0, [Begin, .. lines.Take(1_199)]);
         Append(_files.Current, 1_200, [.. lines.Skip(1_199)]);
-        File.AppendAllText(_files.Current, """{"time":"2027-""");
+        AppendText(_files.Current, """{"time":"2027-""");
         var minute = 2_600;
 
         var (entries, gaps) = Search(new(), betweenPages: () =>
@@ -150,11 +150,17 @@ public sealed class AuditSearchTests : IDisposable
     private static long Microseconds(int minute) =>
         (long)(Noon.AddMinutes(minute) - DateTime.UnixEpoch).TotalMicroseconds;
 
-    private static void Append(string path, int firstMinute, params string[] lines) => File.AppendAllBytes(
+    private static void Append(string path, int firstMinute, params string[] lines) => AppendText(
         path,
-        Encoding.UTF8.GetBytes(string.Concat(
-            lines.Select(
-                (fields, i) => $"{{\"time\":\"{Noon.AddMinutes(firstMinute + i):O}\",{fields}}}\n"))));
+        string.Concat(lines.Select(
+            (fields, i) => $"{{\"time\":\"{Noon.AddMinutes(firstMinute + i):O}\",{fields}}}\n")));
+
+    /// <summary>The current file is open, so Windows requires that it is shared.</summary>
+    private static void AppendText(string path, string text)
+    {
+        using var file = File.Open(path, FileMode.Append, FileAccess.Write, FileShare.ReadWrite);
+        file.Write(Encoding.UTF8.GetBytes(text));
+    }
 
     private string Rotated(int minute) => Path.Combine(
         _directory,
