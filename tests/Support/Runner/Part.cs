@@ -13,7 +13,7 @@ internal sealed record Part(
 
     private const string SdkOnly = "Tier!=interop&Tier!=system&Tier!=packages&Tier!=releases&Tier!=domain";
     private const int BuildMinutes = 3;
-    private const int CiMinutes = 29;
+    private const int CiMinutes = 21;
 
     public static readonly Part[] All =
     [
@@ -48,9 +48,10 @@ internal sealed record Part(
     private static readonly Part OldestShell =
         new("oldest-shell", 1, "the main specs in PowerShell 7.2", "pwsh72");
 
-    /// <summary>What --ci runs of native.</summary>
-    private static readonly Part ShortNative =
-        new("short-native", 3, "one cluster of the native build", "compiler");
+    /// <summary>The clusters of --ci use the native build. Linux users get it, and its quick start saves
+    /// more time than its compilation takes.</summary>
+    private static readonly Part NativeNodes =
+        new("native-nodes", 3, "the native build in all clusters", "compiler");
 
     /// <summary>Returns the parts that an argument stands for; none if it is unknown.</summary>
     public static Part[] Named(string name) => name switch
@@ -60,7 +61,7 @@ internal sealed record Part(
         "ci" =>
         [
             .. Named("extended"), MainCasesOf("faults"), MainCasesOf("interop"), MainCasesOf("system"),
-            MainCasesOf("domain"), OldestShell, ShortNative,
+            MainCasesOf("domain"), OldestShell, NativeNodes,
         ],
         _ => Array.Find(Tier.All, tier => tier.Name == name)?.Parts
             ?? Array.FindAll(All, part => part.Name == name),

@@ -62,7 +62,6 @@ using (new Timer(_ => run.PrintRunningJobs(), null, 20_000, 20_000))
         await RunAsync(Phase.Clusters);
         await RunAsync(Phase.Alone);
         await background;
-        await RunAsync(Phase.Last);
     }
 }
 

@@ -9,14 +9,11 @@ internal enum Phase
     Building,
     Computing,
 
-    /// <summary>Work that has no timers. It has a low priority, and continues during the next two phases,
-    /// whose tests often leave the processors idle.</summary>
+    /// <summary>Short tests without timers. They have a low priority, and continue during the next two
+    /// phases, whose tests often leave the processors idle. A long test would count as hung here.</summary>
     Background,
     Clusters,
     Alone,
-
-    /// <summary>Tests that need what <see cref="Background"/> has built.</summary>
-    Last,
 }
 
 /// <param name="Command">With <see cref="ReportFile"/> in an argument, the job is a suite of tests. Otherwise it is a step.</param>
@@ -91,6 +88,7 @@ internal sealed class Suites(IReadOnlyList<Part> chosen)
         ("product", Computing, new("programs", BuildPrograms)),
         ("packages", Computing, new("release", "tests/EndToEnd/Server.Tests/Packaging/make-packages.sh") { Queue = "programs" }),
         ("native-build", Computing, new("native-programs", "scripts/build-native.sh") { Queue = "programs" }),
+        ("native-build-for-ci", Computing, NativeBuildWithoutSymbols),
         ("chart", Computing, new("images", $"{Chart}/make-images.sh") { Queue = "programs" }),
         ("windows", Computing, new("windows-programs", $"{Wine}/build.sh") { Queue = "programs" }),
         ("mutants", Computing, new("planted-bugs", "tests/Simulation/Mutants/build.sh")),
@@ -100,19 +98,19 @@ internal sealed class Suites(IReadOnlyList<Part> chosen)
         ("mutants", Computing, Mutants("Simulation/Client.Simulation")),
         ("mutants", Computing, Mutants("Unit/Core.FSharp.Tests")),
         InProcess("standard extended long", Computing, "Unit/Node.CSharp.Tests"),
+        ("long", Computing, Xunit("tests/Simulation/Core.Exhaustive", "-long", Of("long"))),
+        ("long", Computing, Xunit("tests/Simulation/Client.Simulation", "-long", Of("long"))),
+        ("long", Computing, Xunit("tests/Simulation/Node.Simulation", "-long", Of("long"))),
+        ("long", Computing, Xunit("tests/Unit/Core.FSharp.Tests", "-long")),
         ("extended", Computing, Xunit("tests/Unit/Deployment.Tests")),
         ("extended", Computing, Xunit("tests/Unit/Fuzz")),
         ("extended", Computing, Xunit("tests/Unit/Damage")),
         ("interop", Computing, new("workflows", ["artifacts/conda/bin/actionlint", .. Directory.GetFiles(".github/workflows")])),
 
-        ("short-native-build", Background, NativeBuildWithoutSymbols),
         InProcess("standard extended", Background, "Unit/Core.FSharp.Tests"),
-        ("long", Background, Xunit("tests/Unit/Core.FSharp.Tests", "-long")),
         ("extended", Background, Xunit("tests/Simulation/Node.Simulation")),
-        ("long", Background, Xunit("tests/Simulation/Node.Simulation", "-long", Of("long"))),
         ("extended", Background, Xunit("tests/Simulation/Core.Exhaustive")),
-        ("long", Background, Xunit("tests/Simulation/Core.Exhaustive", "-long", Of("long"))),
-        InProcess("standard extended long", Background, "Simulation/Client.Simulation"),
+        InProcess("standard extended", Background, "Simulation/Client.Simulation"),
         ("extended", Background, Xunit("tests/Simulation/Core.Simulation") with
         {
             Variables = new() { ["KV_SIM_SEEDS"] = "500" },
@@ -162,15 +160,22 @@ internal sealed class Suites(IReadOnlyList<Part> chosen)
         ("domain", Alone, InDomain("Client.Tests")),
         ("browser-domain", Alone, InDomain("Browser")),
         ("chart", Alone, InPods(Xunit("tests/EndToEnd/Torture", "-chart", Of("chart")))),
-
-        ("short-native", Last,
-            Xunit("tests/EndToEnd/Server.Tests", "-short", "Build=native") with { Variables = NativeNode }),
     ];
 
     public IEnumerable<Job> In(Phase phase)
     {
         var jobs = from row in Table where row.Phase == phase && row.Parts.Split(' ').Any(Has) select row.Job;
-        return Has("native") && phase >= Clusters ? OnNativeBuild(phase).Concat(jobs) : jobs;
+        if (phase < Clusters)
+        {
+            return jobs;
+        }
+
+        if (Has("native-nodes"))
+        {
+            jobs = jobs.Select(job => job with { Variables = new([.. job.Variables, .. NativeNode]) });
+        }
+
+        return Has("native") ? OnNativeBuild(phase).Concat(jobs) : jobs;
     }
 
     private static IEnumerable<Job> OnNativeBuild(Phase phase) =>
@@ -243,7 +248,7 @@ internal sealed class Suites(IReadOnlyList<Part> chosen)
         "solution" => chosen.Any(part => part.Name is not ("standard" or "shells" or "mutants")),
         "strict" => Has("standard") && Environment.GetEnvironmentVariable("STRICT_BUILD") == "1",
         "native-build" => Has("native") || (Has("chart") && !HasGivenNode),
-        "short-native-build" => Has("short-native") && !Has("native-build"),
+        "native-build-for-ci" => Has("native-nodes") && !Has("native-build"),
         "browser-domain" => HasAllCasesOf("domain"),
         "all-faults" => HasAllCasesOf("faults"),
         "on-windows" => Has("extended") && OperatingSystem.IsWindows(),

@@ -66,7 +66,7 @@ internal sealed class TestRun
         }
     }
 
-    /// <summary>Runs the jobs of a phase, one per core, and prints what the phase has cost.</summary>
+    /// <summary>Runs the jobs of a phase side by side, and prints what the phase has cost.</summary>
     public async Task RunAsync(Phase phase, Job[] jobs)
     {
         if (jobs.Length == 0)
@@ -76,7 +76,13 @@ internal sealed class TestRun
 
         Console.WriteLine($"== {phase}: {string.Join(", ", jobs.Select(job => job.Name))}");
         var (clock, before) = (Stopwatch.StartNew(), MachineTime.BusySeconds());
-        var lanes = phase == Phase.Alone ? 1 : Environment.ProcessorCount;
+        var lanes = phase switch
+        {
+            Phase.Alone => 1,
+            // These tests spend much of their time waiting.
+            Phase.Clusters => Environment.ProcessorCount + 1,
+            _ => Environment.ProcessorCount,
+        };
         await Parallel.ForEachAsync(
             jobs.GroupBy(job => job.Queue),
             new ParallelOptions { MaxDegreeOfParallelism = lanes },

@@ -15,8 +15,8 @@ internal sealed record Tier(string Name, string Needs, params string[] PartNames
     /// <summary>The list for --help.</summary>
     public static string Usage =>
         string.Concat(All.Select(tier => tier.Describe()))
-        + "  --ci          extended, and the main cases of faults, interop, system, domain, shells and "
-        + "native\n"
+        + "  --ci          extended, and the main cases of faults, interop, system, domain and shells,\n"
+        + "                with the native build\n"
         + "  --all         all tiers";
 
     public Part[] Parts => Array.ConvertAll(PartNames, name => Part.All.Single(part => part.Name == name));

@@ -8,7 +8,7 @@ namespace ServerTests;
 /// <summary>Takes one cluster through the main features. CI runs this with the native build, in which code
 /// can fail that works in the portable one.</summary>
 [Trait("Tier", "faults")]
-[Trait("Build", "native")]
+[Trait("Tier", "ci")]
 public sealed class LifeCycleTests : IDisposable
 {
     private readonly TestCluster _cluster = TestCluster.PlanSecure(3, "--bcrypt-cost=4");
