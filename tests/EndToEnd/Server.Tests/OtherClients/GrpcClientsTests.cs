@@ -31,7 +31,9 @@ public sealed class GrpcClientsTests : IDisposable
         using var cluster = Plan(isSecure);
         await cluster.StartAllAsync();
         string[] trusted = isSecure ? [_ca.AuthorityFile] : [];
-        await AssertMixedCalls(client, cluster.Nodes[0], [new Uri(cluster.Nodes[0].ClientUrl).Authority, .. trusted]);
+        // grpc-js sends the host as the server name of TLS, where Node.js refuses an IP address.
+        var address = $"localhost:{new Uri(cluster.Nodes[0].ClientUrl).Port}";
+        await AssertMixedCalls(client, cluster.Nodes[0], [address, .. trusted]);
     }
 
     [Fact]
@@ -80,13 +82,13 @@ public sealed class GrpcClientsTests : IDisposable
         };
         using var program = Command.Open(command[0], new Dictionary<string, string>(), [.. command[1..], .. arguments]);
         var error = program.StandardError.ReadToEndAsync();
-        if (await program.StandardOutput.ReadLineAsync() == "half")
+        if (await program.StandardOutput.ReadLineAsync().WaitAsync(Eventually.TimeLimit) == "half")
         {
             node.Kill();
             await node.Start().WhenReadyAsync();
         }
 
-        var end = await program.StandardOutput.ReadToEndAsync();
+        var end = await program.StandardOutput.ReadToEndAsync().WaitAsync(Eventually.TimeLimit);
         Assert.True(end == "done\n", end + await error);
     }
 
