@@ -29,7 +29,10 @@ public sealed class SnapshotTests(TwoStores servers) : IDisposable
 
         var ports = Ports.Free(2);
         var (url, peer) = ($"http://127.0.0.1:{ports[0]}", $"http://127.0.0.1:{ports[1]}");
-        await RunAsync("snapshot", "restore", file, "--data-dir", data, "--initial-advertise-peer-urls", peer, "--initial-cluster", $"default={peer}");
+        // Other tests may have stored secrets in the shared server.
+        await RunAsync(
+            "snapshot", "restore", file, "--data-dir", data, "--without-secrets",
+            "--initial-advertise-peer-urls", peer, "--initial-cluster", $"default={peer}");
         using var node = ServerProcess.Start(Tools.KvNode,
         [
             "--data-dir", data, "--listen-client-urls", url, "--advertise-client-urls", url, "--listen-peer-urls", peer,
