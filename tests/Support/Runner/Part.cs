@@ -29,7 +29,7 @@ internal sealed record Part(
             "etcd compiler system machines", "Tier=system&Tier!=chart"),
         new("domain", 8, "logins with domain accounts, against Samba's domain controller",
             "clients domain", "Tier=domain"),
-        new("long", 10, "long variants, large scenarios of the checker, random seeds",
+        new("long", 15, "long variants, large scenarios of the checker, random seeds",
             Filter: "Tier=long"),
         new("shells", 15, "the module's specs in PowerShell 7.2 and 7.4", "pwsh72 pwsh74"),
         new("remoting", 45, "clusters that the module installs over SSH",
