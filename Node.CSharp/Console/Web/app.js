@@ -4,7 +4,7 @@ import {
   ApiError, forgetLogin, loadSettings, mayWrite, outdatedToken, permissionDenied, principal, settings,
   signIn, signInWithDomain, signOut, unauthenticated, unavailable, user,
 } from './api.js';
-import { explain, notifyFailure } from './change.js';
+import { explain, notifyFailure, sentenceOf } from './change.js';
 import { cluster, isSlow, otherConsoles, ownName, watchCluster } from './cluster.js';
 import { clearErrors, fill, hasUnsaved, make, mayDiscard, memberLink, openDialog, setText, update } from './dom.js';
 import { health, outage } from './health.js';
@@ -279,8 +279,10 @@ function signInForm(name, onend) {
       await signInWithDomain(nameField.value === name ? '' : nameField.value.trim());
       onend();
     } catch (error) {
-      const advice = error.code === unauthenticated ? ' Also check that your browser may send Kerberos tickets to this site.' : '';
-      fill(fault, explain(error) + advice);
+      // There is no session yet that could have ended, so the member's reason applies.
+      fill(fault, error.code === unauthenticated
+        ? `${sentenceOf(error)} Also check that your browser may send Kerberos tickets to this site.`
+        : explain(error));
       domainButton.disabled = false;
     }
   }

@@ -250,8 +250,12 @@ export function explain(error) {
     return `${user() ?? 'You'} does not have permission to do this.`;
   }
 
-  const sentence = error.message.replace(/^./, first => first.toUpperCase()).replace(/\.?$/, '.');
+  const sentence = sentenceOf(error);
   return error.code === unavailable ? `${sentence} Try again, or use another member.` : sentence;
+}
+
+export function sentenceOf(error) {
+  return error.message.replace(/^./, first => first.toUpperCase()).replace(/\.?$/, '.');
 }
 
 /** The input is not complete yet, which is not an error. */
