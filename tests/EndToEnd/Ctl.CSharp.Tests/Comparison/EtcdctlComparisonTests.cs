@@ -203,7 +203,7 @@ public sealed partial class EtcdctlComparisonTests(Servers servers) : IClassFixt
 
     /// <summary>What differs between the servers: durations, and the positions in their logs.</summary>
     [GeneratedRegex(
-        "(\"(?:took|Took|RaftIndex|RaftTerm|RaftAppliedIndex|DBSize|dbSizeInUse|version|Version)\" ?: ?|\\| (?=[0-9.]+m?s \\|))[^,\n} ]+")]
+        "(\"(?:took|Took|RaftIndex|RaftTerm|RaftAppliedIndex|DBSize|dbSizeInUse|version|Version)\" ?: ?|\\| (?=[0-9.]+[mµ]?s \\|))[^,\n} ]+")]
     private static partial Regex Changing();
 
     private sealed record Pair(Side Etcdctl, Side Kvctl);
