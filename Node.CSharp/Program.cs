@@ -28,6 +28,11 @@ try
         CrashTimer.Install();
     }
 
+    if (OperatingSystem.IsLinux())
+    {
+        CoreDumps.DisableUnlessRequested();
+    }
+
     args = args switch
     {
         ["help", .. var command] => [.. command, "--help"],

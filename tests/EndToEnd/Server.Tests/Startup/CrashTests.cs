@@ -39,6 +39,33 @@ public sealed class CrashTests
         Assert.True(File.Exists(dump), node.Process.Log);
     }
 
+    /// <summary>The kernel reports the files of a process that it would not dump as those of root. So the
+    /// test does not depend on where this machine puts its dumps.</summary>
+    [Theory]
+    [Trait("Tier", "system")]
+    [Trait("Tier", "ci")]
+    [InlineData("0", "root")]
+    [InlineData("1", "nobody")]
+    public async Task The_kernel_may_dump_a_node_only_if_dumps_are_requested(string request, string owner)
+    {
+        using var cluster = TestCluster.Plan(1);
+        var node = cluster.Nodes[0];
+        node.Environment["DOTNET_DbgEnableMiniDump"] = request;
+        await Command.RunAsync("chmod", "777", cluster.Directory);
+        node.Launcher =
+        [
+            "setpriv", "--reuid=nobody", "--regid=nogroup", "--clear-groups", "--inh-caps=+dac_read_search",
+            "--ambient-caps=+dac_read_search", "env", $"HOME={cluster.Directory}",
+        ];
+
+        await node.Start().WhenReadyAsync();
+
+        Assert.Equal(
+            owner, (await Command.RunAsync("stat", "--format=%U", $"/proc/{node.Process!.Pid}/mem")).Trim());
+        using var http = new HttpClient();
+        Assert.True((await Scrape.OfAsync(http, node.ClientUrl))["process_open_fds"] > 0);
+    }
+
     [Fact]
     public async Task Exhausted_memory_ends_the_node()
     {
