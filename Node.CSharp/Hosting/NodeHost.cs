@@ -133,6 +133,7 @@ internal static class NodeHost
         await using var waiting = new WaitingPorts(options, tls, metrics, loggers);
         var storage = await OpenStorageAsync(options, disk, tls, waiting, manager, logger, stop.Token);
         inUse.EndStart();
+        options = WithStoredName(options, storage);
         storage.Backup = OpenBackup(options.Backup);
         await using var node = new NodeParts(options, tls, storage, metrics, loggers);
         if (node.Engine.Joins.IsJoining)
@@ -199,6 +200,15 @@ internal static class NodeHost
         await node.Engine.DisposeAsync();
         logger.Stopped();
         return 0;
+    }
+
+    /// <summary>A member that has chosen its name keeps it, also after its address has changed.</summary>
+    private static NodeOptions WithStoredName(NodeOptions options, NodeStorage storage)
+    {
+        var stored = storage.State.Members.FirstOrDefault(member => member.Id == storage.Identity.MemberId);
+        return options.HasChosenName && stored?.Name is { Length: > 0 } name
+            ? options with { Name = name }
+            : options;
     }
 
     /// <summary>A joining node opens these ports only as a voter. A failure at that point could cost the cluster its quorum.</summary>

@@ -24,5 +24,9 @@ internal static class HostList
                 : throw new FormatException($"expected a host with an optional peer port, such as kv1 or 10.0.0.1:2380, but found \"{text}\"");
     }
 
+    /// <summary>Returns the name of the member at a peer URL, if no setting names it.</summary>
+    public static string NameOf(Uri url) =>
+        url.DnsSafeHost.Replace(':', '-') + (url.Port == PeerPort ? "" : $"-{url.Port}");
+
     public static string Show(Uri url) => url.Port == PeerPort ? url.Host : $"{url.Host}:{url.Port}";
 }

@@ -29,7 +29,7 @@ internal static class JoinSettings
         var isDerived = options.Host.Length == 0 && !given.Contains("initial-advertise-peer-urls");
         var stored = isDerived ? FindStored(options, given) : null;
         var host = stored?.Host ?? OwnHost(options, given);
-        var name = given.Contains("name") ? options.Name : stored?.Name ?? NameOf(host);
+        var name = given.Contains("name") ? options.Name : stored?.Name ?? HostList.NameOf(host);
         var data = options.DataDir.Length > 0 ? options.DataDir : name + ".kv";
         var movedTo = stored is null ? [] : CompareStored(options.Join, host, data, warnings);
         var clientScheme = options.ClusterKeyFile.Length > 0 || options.ClientTls.IsAvailable ? "https" : "http";
@@ -108,8 +108,6 @@ internal static class JoinSettings
         return others;
     }
 
-    private static string NameOf(Uri host) => host.DnsSafeHost.Replace(':', '-') + (host.Port == HostList.PeerPort ? "" : $"-{host.Port}");
-
     private static StoredHost? FindStored(NodeOptions options, IReadOnlySet<string> given)
     {
         var disk = new PhysicalDisk();
@@ -119,7 +117,8 @@ internal static class JoinSettings
         }
 
         var derived = OwnHost(options, given);
-        return StoredHost.Read(disk, NameOf(derived) + ".kv") ?? StoredHost.Find(disk, derived, options.Join);
+        return StoredHost.Read(disk, HostList.NameOf(derived) + ".kv")
+            ?? StoredHost.Find(disk, derived, options.Join);
     }
 
     private static Uri OwnHost(NodeOptions options, IReadOnlySet<string> given)

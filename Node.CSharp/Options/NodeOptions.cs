@@ -48,6 +48,9 @@ internal sealed record NodeOptions
     /// <summary>The host of a node with --join if no setting names it; otherwise null.</summary>
     public Uri? DerivedHost { get; init; }
 
+    /// <summary>True for a node that uses discovery without --name.</summary>
+    public bool HasChosenName { get; init; }
+
     public DiscoveryOptions Discovery { get; init; } = new();
 
     /// <summary>Whether to serve as a discovery registry for other clusters.</summary>

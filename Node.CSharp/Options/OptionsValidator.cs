@@ -32,6 +32,14 @@ internal static class OptionsValidator
                 ? options.InitialCluster
                 : [new InitialMember(options.Name, options.InitialAdvertisePeerUrls)],
         };
+        if (options.Discovery.IsConfigured && !given.Contains("name"))
+        {
+            // Machines often share one file with these settings, but not their addresses. The data directory
+            // keeps its default, so that it is still found after the address has changed.
+            var name = HostList.NameOf(options.InitialAdvertisePeerUrls[0]);
+            options = options with { Name = name, HasChosenName = true };
+        }
+
         if (options.Audit.File == AuditOptions.Auto)
         {
             var file = Path.Combine(options.DataDir, AuditOptions.AutoName + ".log");

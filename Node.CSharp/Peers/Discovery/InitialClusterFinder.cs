@@ -34,8 +34,18 @@ internal static class InitialClusterFinder
         var search = new RegistryDiscovery(registry, discovery.TimeLimit, TimeProvider.System, logger);
         var cluster = await search.FindAsync(id.ToString("x", CultureInfo.InvariantCulture), self, token);
         logger.DiscoveryDone(registry.Name, UrlList.ShowCluster(cluster));
+        var own = cluster.FirstOrDefault(member => member.PeerUrls.ToHashSet().SetEquals(self.PeerUrls))
+            ?? self;
+        if (own.Name != self.Name && !options.HasChosenName)
+        {
+            throw new DiscoveryException(
+                $"an earlier start has registered this member as \"{own.Name}\" in {registry.Name}: use that "
+                + $"--name. To keep \"{self.Name}\": {RegistryDiscovery.NewToken}");
+        }
+
         return options with
         {
+            Name = own.Name,
             InitialCluster = cluster,
             InitialClusterGiven = true,
             InitialClusterToken = clusterToken,

@@ -14,6 +14,9 @@ internal sealed class RegistryDiscovery(IRegistry registry, TimeSpan timeLimit, 
 
     private static readonly TimeSpan DelayMax = TimeSpan.FromSeconds(30);
 
+    /// <summary>A registration stays in the registry, so repeating the start cannot correct it.</summary>
+    public const string NewToken = "registrations cannot be changed, so start all members with a new token";
+
     /// <summary>Registers this member and waits until the cluster is complete.</summary>
     /// <param name="memberId">This member's id in hexadecimal.</param>
     /// <returns>All members, including this one.</returns>
@@ -22,7 +25,9 @@ internal sealed class RegistryDiscovery(IRegistry registry, TimeSpan timeLimit, 
     public async Task<IReadOnlyList<InitialMember>> FindAsync(string memberId, InitialMember self, CancellationToken token)
     {
         var size = await SizeAsync(token);
-        CheckPlace(await MembersAsync(token), size, memberId, isRegistered: false);
+        var earlier = await MembersAsync(token);
+        CheckPlace(earlier, size, memberId, isRegistered: false);
+        CheckName(earlier, memberId, self.Name);
         await RetryAsync<object?>(
             async limit =>
             {
@@ -79,12 +84,27 @@ internal sealed class RegistryDiscovery(IRegistry registry, TimeSpan timeLimit, 
         if (place >= size || (place < 0 && members.Length >= size))
         {
             throw new DiscoveryException(
-                $"cluster is full: the {size} members of {registry.Name} are {string.Join(", ", members.Take(size).Select(m => m.Value))}");
+                $"cluster is full: the {size} members of {registry.Name} are "
+                + string.Join(", ", members.Take(size).Select(m => m.Value))
+                + $"; if one of them is left from a failed start: {NewToken}");
         }
 
         if (place < 0 && isRegistered)
         {
             throw new DiscoveryException($"the registration of this member in {registry.Name} has disappeared");
+        }
+    }
+
+    /// <summary>Runs before the registration, which would spoil the token.</summary>
+    private void CheckName(Registration[] members, string memberId, string name)
+    {
+        var namesake = Array.Find(
+            members, member => member.Value.StartsWith($"{name}=", StringComparison.Ordinal));
+        if (namesake is not null && Array.TrueForAll(members, member => member.MemberId != memberId))
+        {
+            throw new DiscoveryException(
+                $"found duplicate name in {registry.Name}: {namesake.Value} is already registered; give this "
+                + $"member another --name. If that is an earlier address of this member: {NewToken}");
         }
     }
 
@@ -97,14 +117,15 @@ internal sealed class RegistryDiscovery(IRegistry registry, TimeSpan timeLimit, 
         }
         catch (FormatException problem)
         {
-            throw new DiscoveryException($"{registry.Name} contains an invalid registration: {problem.Message}");
+            throw new DiscoveryException(
+                $"{registry.Name} contains an invalid registration: {problem.Message}; {NewToken}");
         }
 
         return cluster.Count == members.Length
             ? cluster
             : throw new DiscoveryException(
                 $"found duplicate name in {registry.Name} (every member, such as \"{self.Name}\", needs a unique --name): "
-                + string.Join(", ", members.Select(member => member.Value)));
+                + $"{string.Join(", ", members.Select(member => member.Value))}; {NewToken}");
     }
 
     private async Task<T> RetryAsync<T>(Func<CancellationToken, Task<T>> ask, CancellationToken token)
