@@ -21,7 +21,7 @@ type internal HeldVersion = {
 
 [<NoEquality; NoComparison>]
 type internal SecretTable = {
-    /// False until every member supports secrets, and the first one is written.
+    /// False until the cluster has created its first data key.
     IsEnabled: bool
     /// The key for new versions; 0 if there is none.
     DataKey: uint64
@@ -46,7 +46,8 @@ module internal SecretTable =
         IsEnabled = false
         DataKey = 0UL
         Versions = ImmutableSortedDictionary.Create()
-        Keys = ImmutableSortedDictionary.Create order
+        // `SetItem` compares the old value with the new one, by default through all entries of the maps.
+        Keys = ImmutableSortedDictionary.Create(order, HashIdentity.Reference)
         KeyUse = Map.empty
         Bytes = 0L
     }
@@ -161,7 +162,7 @@ module internal SecretTable =
 /// The secrets of one state, as the host sees them. Immutable.
 [<Struct; NoEquality; NoComparison>]
 type SecretState internal (table: SecretTable) =
-    /// True once the log or snapshots may have secrets, which 0.7.0 cannot read.
+    /// True once the cluster has created a data key.
     member _.IsEnabled: bool = table.IsEnabled
     /// The key for new versions; 0 if there is none.
     member _.DataKey: uint64 = table.DataKey
@@ -176,6 +177,14 @@ type SecretState internal (table: SecretTable) =
         match table.Versions.TryGetValue id with
         | true, held -> held.Holders
         | _ -> Seq.empty
+
+    /// The number of versions that an unfinished replacement has left with an earlier data key.
+    member _.OutdatedCount: int =
+        let current = table.DataKey
+
+        table.KeyUse
+        |> Seq.filter (fun uses -> uses.Key <> 0UL && uses.Key <> current)
+        |> Seq.sumBy _.Value
 
     /// The data keys that a member with this state needs.
     member _.NeededKeys: uint64[] =

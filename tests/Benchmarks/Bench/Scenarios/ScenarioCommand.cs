@@ -37,6 +37,8 @@ internal static class ScenarioCommand
               large ranges, prefix deletes, watchers and stalled readers in a cgroup; needs root
           keys [MILLIONS] [MEMORY] [VERSIONS]
               many small keys: writes, pauses, a restart
+          versions [COUNT]
+              a start and a compaction with many versions of one secret, next to separate secrets
           upgrade PROGRAM
               a rolling upgrade from an older kvnode (see upgrade.sh)
         """;
@@ -84,6 +86,8 @@ internal static class ScenarioCommand
                     Number(rest, 0, 600), Number(rest, 1, 2_400), Number(rest, 2, 2_048));
             case ["keys", .. var rest]:
                 return await ManyKeys.RunAsync(Number(rest, 0, 12), Number(rest, 1, 4), Number(rest, 2, 1));
+            case ["versions", .. var rest]:
+                return await SecretVersions.RunAsync(Number(rest, 0, 50_000));
             case ["upgrade", var old]:
                 return await RollingUpgrade.RunAsync(old);
             default:

@@ -279,3 +279,21 @@ let ``a member drops entries whose data key it lacks`` () =
 
     for command in [ add "a" 1 8UL; Command.Secret(SecretChange.UseKey 8UL) ] do
         Assert.Equal<bool>([ false; false ], admits command)
+
+/// Comparing two maps allocates for each entry, so the allocations show quadratic work without a clock.
+[<Fact>]
+let ``versions of one secret cost about as much as separate secrets`` () =
+    let allocatedFor (keyOf: int -> string) =
+        let before = GC.GetAllocatedBytesForCurrentThread()
+        let store = rotated ()
+
+        for number in 10..2_000 do
+            store.Run(add (keyOf number) number 7UL)
+
+        let loaded = TestStore(Snapshot.read (Snapshot.blocks store.State))
+        loaded.Compact(loaded.Put("other", "1").Revision)
+        Assert.Single loaded.State.Secrets.Versions |> ignore
+        GC.GetAllocatedBytesForCurrentThread() - before
+
+    let separate = allocatedFor (fun number -> $"k{number}")
+    Assert.InRange(allocatedFor (fun _ -> "k"), 0L, 2L * separate)
