@@ -24,7 +24,8 @@ internal sealed class AuditLog : IDisposable
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(1);
 
     private static readonly Counter LinesDropped = Metrics.CreateCounter(
-        "kv_audit_log_dropped_lines_total", "Audit log lines dropped because the disk was too slow.");
+        "kv_audit_log_dropped_lines_total",
+        "Audit log lines that were dropped, or that a failed write has left only in memory.");
 
     private readonly AuditOptions _options;
     private readonly ILogger _logger;
@@ -37,6 +38,9 @@ internal sealed class AuditLog : IDisposable
     private ArrayBufferWriter<byte> _writing = new();
     private long _dropped;
     private TaskCompletionSource? _flushed;
+
+    /// <summary>Why the last write has failed; null if it has not.</summary>
+    private string? _failure;
 
     /// <summary>Null if the log is a stream or a pipe.</summary>
     private volatile RotatingFile? _rotated;
@@ -57,6 +61,19 @@ internal sealed class AuditLog : IDisposable
 
     /// <summary>The files of this log; null if it is a stream or a pipe, which cannot be read back.</summary>
     public RotatingFile? Files => _rotated;
+
+    /// <summary>Says why lines do not reach the file now; null if they do.</summary>
+    public string? Problem
+    {
+        get
+        {
+            lock (_gate)
+            {
+                var reason = _failure ?? (_dropped > 0 ? "the disk is too slow" : null);
+                return reason is null ? null : $"the audit log {_options.File} cannot be written: {reason}";
+            }
+        }
+    }
 
     /// <summary>Opens a second file for refused calls; null if this log is never rotated.</summary>
     public AuditLog? OpenForRefusals()
@@ -95,6 +112,11 @@ internal sealed class AuditLog : IDisposable
             }
 
             _waiting.Write(line);
+            if (_failure is not null)
+            {
+                LinesDropped.Inc();
+            }
+
             if (_waiting.WrittenCount > line.Length)
             {
                 return;
@@ -137,7 +159,7 @@ internal sealed class AuditLog : IDisposable
         {
             if (!_opened.TrySetException(problem))
             {
-                _logger.AuditLogNotWritten(_options.File, problem.Message);
+                NoteFailure(problem, []);
             }
 
             return;
@@ -200,6 +222,18 @@ internal sealed class AuditLog : IDisposable
         }
     }
 
+    /// <summary>Counts the lines in memory at once, because a stop or a crash would lose them with their
+    /// count.</summary>
+    private void NoteFailure(Exception problem, ReadOnlySpan<byte> lines)
+    {
+        _logger.AuditLogNotWritten(_options.File, problem.Message);
+        lock (_gate)
+        {
+            _failure = problem.Message.ReplaceLineEndings(" ");
+            LinesDropped.Inc(lines.Count((byte)'\n') + _waiting.WrittenSpan.Count((byte)'\n'));
+        }
+    }
+
     /// <summary>Retries until the lines are written or the node shuts down. The file continues after its last complete
     /// write.</summary>
     private bool TryWrite(Stream file, ReadOnlySpan<byte> lines)
@@ -212,6 +246,11 @@ internal sealed class AuditLog : IDisposable
                 file.Write(lines);
                 if (hasFailed)
                 {
+                    lock (_gate)
+                    {
+                        _failure = null;
+                    }
+
                     _logger.AuditLogGoesOn(_options.File);
                 }
 
@@ -221,7 +260,7 @@ internal sealed class AuditLog : IDisposable
             {
                 if (!hasFailed)
                 {
-                    _logger.AuditLogNotWritten(_options.File, problem.Message);
+                    NoteFailure(problem, lines);
                     hasFailed = true;
                 }
 

@@ -20,6 +20,7 @@ internal sealed class RotatingFile : WriteOnlyStream
     private readonly LogRotation _rotation;
     private readonly TimeProvider _clock;
     private readonly Lock _removing = new();
+    private readonly bool _isRegular;
     private FileStream _file;
 
     /// <exception cref="IOException">The file is not writable.</exception>
@@ -28,6 +29,7 @@ internal sealed class RotatingFile : WriteOnlyStream
         (_rotation, _clock) = (rotation, clock);
         _file = FileInUse.Retry(() => Open(path));
         _path = Path.GetFullPath(PrivateFiles.Follow(path));
+        _isRegular = NativeFiles.IsRegular(path);
         _extension = Path.GetExtension(_path);
         _stem = _path[..^_extension.Length] + "-";
     }
@@ -44,19 +46,34 @@ internal sealed class RotatingFile : WriteOnlyStream
 
     public override void Write(ReadOnlySpan<byte> buffer)
     {
-        // A pipe has no length.
-        if (_file.CanSeek && _file.Length > 0 && _file.Length + buffer.Length > _rotation.BytesMax)
+        // A pipe has no length, and a device keeps no data.
+        if (!_isRegular)
         {
-            Rotate();
+            _file.Write(buffer);
+            return;
         }
-        else if (_file.CanSeek && _file.Length < _file.Position)
+
+        if (MayHaveBeenMoved())
         {
-            // Another program has truncated the file, like logrotate's copytruncate. Reopen it, because writing at the old
-            // position would fill the gap with zeros.
             Reopen();
         }
 
-        _file.Write(buffer);
+        if (_file.Position > 0 && _file.Position + buffer.Length > _rotation.BytesMax)
+        {
+            Rotate();
+        }
+
+        var end = _file.Position;
+        try
+        {
+            _file.Write(buffer);
+        }
+        catch (IOException)
+        {
+            // A full disk may have taken a part, which a repeated write would duplicate.
+            _file.SetLength(end);
+            throw;
+        }
     }
 
     /// <summary>Compresses and removes older files.</summary>
@@ -124,6 +141,13 @@ internal sealed class RotatingFile : WriteOnlyStream
 
     private static UnixFileMode PermissionsOf(FileStream file) =>
         OperatingSystem.IsWindows() ? PrivateFiles.FilePermissions : File.GetUnixFileMode(file.SafeFileHandle);
+
+    /// <summary>True if another program, such as logrotate, may have deleted, renamed or truncated the file.
+    /// An empty file cannot be told from its replacement.</summary>
+    private bool MayHaveBeenMoved() =>
+        _file.Position == 0
+        || new FileInfo(_path) is not { Exists: true } named
+        || named.Length != _file.Position;
 
     private void Rotate()
     {

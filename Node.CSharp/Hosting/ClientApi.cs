@@ -82,8 +82,7 @@ internal static class ClientApi
                 services.GetRequiredService<ILogger<PasswordLogins>>(), TimeProvider.System))
             .AddSingleton(_ => NewTokens(engine.Store, engine.Applier, engine.Context))
             .AddSingleton<AuthCalls>()
-            .AddSingleton(services => new CallLog(
-                options, engine.Store, services.GetRequiredService<ILogger<CallLog>>(), TimeProvider.System))
+            .AddSingleton(services => NewCallLog(engine, services.GetRequiredService<ILogger<CallLog>>()))
             .AddSingleton<RpcGate>()
             .AddSingleton<SignOuts>()
             .AddSingleton<LeaderMonitor>()
@@ -217,6 +216,13 @@ internal static class ClientApi
     }
 
     private static long BodyBytesMax(NodeOptions options) => GrpcMessage.ReceiveBytesMax(options) + BodyLimit.Default;
+
+    private static CallLog NewCallLog(NodeEngine engine, ILogger<CallLog> logger)
+    {
+        var calls = new CallLog(engine.Context.Options, engine.Store, logger, TimeProvider.System);
+        engine.Health.AddSource(calls.FindProblem);
+        return calls;
+    }
 
     private static ITokens NewTokens(ReplicatedStore store, Applier applier, NodeContext node)
     {

@@ -5,6 +5,7 @@ using System.Text.Encodings.Web;
 using System.Text.Json;
 using Google.Protobuf;
 using Grpc.Core;
+using Kv.Client.Core;
 using Kv.Common.Protos;
 using Kv.Common.Protos.Changes;
 using Kv.Common.Protos.Health;
@@ -12,6 +13,7 @@ using Kv.Node.Api.Auth;
 using Kv.Node.Api.Kv;
 using Kv.Node.Api.Security;
 using Kv.Node.Diagnostics;
+using Kv.Node.Engine.Integrity;
 using Kv.Node.Engine.Joining;
 using Kv.Node.Engine.Replication;
 using Kv.Node.Options;
@@ -58,6 +60,8 @@ internal sealed class CallLog : IDisposable
     /// warnings.</summary>
     private readonly LogRateLimiter _slowLines;
 
+    private long _firstWatch;
+
     /// <exception cref="OptionsException">The audit log is not writable.</exception>
     public CallLog(NodeOptions options, ReplicatedStore store, ILogger<CallLog> logger, TimeProvider clock)
     {
@@ -74,6 +78,20 @@ internal sealed class CallLog : IDisposable
 
     /// <summary>True if every call is logged, so that its caller must be identified.</summary>
     public bool IsOn => _audit is not null || _isDebug;
+
+    /// <summary>When this run has logged its first watch, as an <see cref="AuditTime"/>; 0 if it has logged
+    /// none.</summary>
+    public long FirstWatch => Volatile.Read(ref _firstWatch);
+
+    public HealthProblem? FindProblem()
+    {
+        if ((_audit?.Problem ?? _refusals?.Problem) is not { } problem)
+        {
+            return null;
+        }
+
+        return new(HealthProblem.AuditLog, "the audit log cannot be written") { Detail = problem };
+    }
 
     /// <summary>Returns the log that has this kind of call; null if there is none.</summary>
     public AuditLog? LogOf(bool isRefused) => isRefused ? _refusals : _audit;
@@ -225,6 +243,11 @@ internal sealed class CallLog : IDisposable
 
     private void WriteAudit(in CallReport call)
     {
+        if (call is { Rpc.Name: AuditLine.WatchRpc, Error: null })
+        {
+            Interlocked.CompareExchange(ref _firstWatch, AuditTime.Of(DateTime.UtcNow), 0);
+        }
+
         var json = Begin();
         WriteWho(json, call.Origin.Caller?.Name, call.Origin);
         json.WriteString("rpc", call.Rpc.Name);

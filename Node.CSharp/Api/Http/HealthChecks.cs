@@ -28,6 +28,8 @@ internal sealed class HealthChecks(ReplicatedStore store, NodeContext node, Lead
             HealthProblem.Stall or HealthProblem.NoLeader or HealthProblem.Values => !isSerializable,
             HealthProblem.NoWrites or HealthProblem.LowDisk =>
                 !isSerializable && !excluded.Contains("NOSPACE"),
+            HealthProblem.DataKey or HealthProblem.AuditLog =>
+                !isSerializable && !excluded.Contains(problem.Kind),
             var alarm => !excluded.Contains(alarm),
         });
         return problem?.Kind == HealthProblem.Stall ? WithCause(problem.Reason)

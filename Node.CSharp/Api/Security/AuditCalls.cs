@@ -30,7 +30,10 @@ internal sealed class AuditCalls(CallLog calls, ResponseHeaders headers) : IDisp
         }
 
         var position = PositionOf(request.Cursor);
-        var filter = new AuditFilter(request, position, calls.IncludesReads);
+        var filter = new AuditFilter(request, position, calls.IncludesReads)
+        {
+            FirstWatch = calls.FirstWatch,
+        };
         if (request.Cursor.IsEmpty && !await TryFlushAsync(log, token))
         {
             filter.AddGap("the latest lines are missing, because the disk is slow or full");

@@ -14,6 +14,10 @@ internal sealed class AuditFilter(SearchAuditRequest search, AuditPosition posit
 
     private const int ResponseBytes = 1 << 20;
 
+    /// <summary>A search ends after this many bytes of consecutive lines before its period. A single line is
+    /// not enough, because the clock may have been wrong for a while.</summary>
+    private const int EarlierBytesMax = 1 << 20;
+
     /// <summary>The first lines of a file are older than the rotation, unless the clock was
     /// adjusted.</summary>
     private static readonly TimeSpan RotationTolerance = TimeSpan.FromSeconds(1);
@@ -21,6 +25,13 @@ internal sealed class AuditFilter(SearchAuditRequest search, AuditPosition posit
     private readonly byte[] _key = search.Key.ToByteArray();
     private readonly byte[] _rangeEnd = search.RangeEnd.ToByteArray();
     private long _bytes;
+    private long _earlierBytes;
+
+    /// <inheritdoc cref="Grpc.CallLog.FirstWatch"/>
+    public long FirstWatch { get; init; }
+
+    /// <summary>True if all further lines are older than the period of the search.</summary>
+    public bool HasLeftPeriod => _earlierBytes >= EarlierBytesMax;
 
     public SearchAuditResponse Page { get; } = new() { LogsReads = logsReads };
 
@@ -38,6 +49,7 @@ internal sealed class AuditFilter(SearchAuditRequest search, AuditPosition posit
         var time = AuditTime.Of(line.Time);
         FindGaps(line, time);
         position.Oldest = time;
+        _earlierBytes = time < search.Since ? _earlierBytes + text.Length : 0;
         if (line.Rpc is not null && (search.Until == 0 || time <= search.Until) && HasUser(line))
         {
             TakeCall(line, time, text);
@@ -65,6 +77,19 @@ internal sealed class AuditFilter(SearchAuditRequest search, AuditPosition posit
             var text =
                 position.Oldest > 0 ? $"the log begins at {Show(position.Oldest)}" : "the log is empty";
             AddGap(long.MinValue, position.Oldest, text);
+        }
+    }
+
+    /// <summary>Called instead of <see cref="End"/> if the search <see cref="HasLeftPeriod"/>. A watch that
+    /// began in the unread lines may still have been open during the period.</summary>
+    public void EndEarly()
+    {
+        var isThisRun = position.Start == 0;
+        var mayHaveWatches =
+            isThisRun ? FirstWatch > 0 && FirstWatch <= position.Oldest : position.Start >= search.Since;
+        if (logsReads && mayHaveWatches && !search.Refused)
+        {
+            AddGap($"watches that began before {Show(position.Oldest)} may still have been open");
         }
     }
 
@@ -179,7 +204,7 @@ internal sealed class AuditFilter(SearchAuditRequest search, AuditPosition posit
     private void TakeEarlierCall(AuditLine line, long time)
     {
         var hasRestarted = position.Start > 0 && position.Start < search.Since;
-        if (line is { Rpc: "etcdserverpb.Watch/Watch", Result: "OK" }
+        if (line is { Rpc: AuditLine.WatchRpc, Result: "OK" }
             && !hasRestarted
             && !position.HasEarlierWatch
             && line.ListOperations().Exists(HasKey))

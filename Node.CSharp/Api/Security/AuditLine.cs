@@ -64,6 +64,8 @@ internal class AuditKeys
 /// <summary>A line of the audit log, as a search reads it.</summary>
 internal sealed partial class AuditLine : AuditKeys
 {
+    public const string WatchRpc = "etcdserverpb.Watch/Watch";
+
     private static readonly AuditKeys AllKeys = new() { Key = "\0", RangeEnd = "\0" };
 
     public DateTime Time { get; set; }

@@ -28,10 +28,23 @@ internal sealed class AuditReader(RotatingFile files, AuditPosition position, Au
     /// <summary>False until the file has been found in which the previous page ended.</summary>
     private bool _hasResumed = position.File.IsEmpty;
 
-    private bool IsFull => filter.IsFull || _readBytes >= PageBytes;
+    private bool IsFull => filter.IsFull || filter.HasLeftPeriod || _readBytes >= PageBytes;
+
+    /// <summary>Returns true if the search needs another page.</summary>
+    public bool ReadPage()
+    {
+        var hasMore = ReadFiles();
+        if (hasMore && filter.HasLeftPeriod)
+        {
+            filter.EndEarly();
+            return false;
+        }
+
+        return hasMore;
+    }
 
     /// <summary>Returns true if the log has more lines.</summary>
-    public bool ReadPage()
+    private bool ReadFiles()
     {
         if (ReadFile(files.Current, rotated: null))
         {

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Globalization;
 using Kv.Core.Apply;
 using Kv.Core.Raft;
@@ -31,6 +32,7 @@ internal sealed class HealthMonitor(
     private static readonly TimeSpan UnhealthyAfter = TimeSpan.FromSeconds(3);
 
     private readonly BackgroundTask _handingOver = new(node.OnFault);
+    private readonly ConcurrentQueue<Func<HealthProblem?>> _sources = new();
     private volatile CancellationTokenSource _fence = new();
     private DiskFailureException? _shortage;
     private long _stallLoggedAt;
@@ -107,7 +109,15 @@ internal sealed class HealthMonitor(
                 Detail = DiskProblem,
             };
         }
+
+        foreach (var problem in _sources.Select(source => source()).OfType<HealthProblem>())
+        {
+            yield return problem;
+        }
     }
+
+    /// <summary>Adds a further source of problems. Any thread may call the source later.</summary>
+    public void AddSource(Func<HealthProblem?> source) => _sources.Enqueue(source);
 
     /// <summary>Describes a stall that makes this member unhealthy; null if there is none.</summary>
     public string? DescribeStall() => DescribeStall(UnhealthyAfter) ?? DescribeCommitWait();

@@ -21,6 +21,12 @@ internal sealed record HealthProblem(string Kind, string Reason)
     /// <summary>This member's disk has less than its reserve, but the member still serves writes.</summary>
     public const string LowDisk = "disk";
 
+    /// <summary>A data key is missing, in memory or on the disk.</summary>
+    public const string DataKey = "data-key";
+
+    /// <summary>The audit log cannot be written.</summary>
+    public const string AuditLog = "audit-log";
+
     /// <summary>A longer description, which may contain paths; null if there is none.</summary>
     public string? Detail { get; init; }
 

@@ -124,6 +124,29 @@ public sealed class AuditSearchTests : IDisposable
     }
 
     [Theory]
+    [InlineData(0, "")]
+    [InlineData(1, "watches that began before")]
+    public void A_search_of_a_recent_period_ends_soon_after_that_period(long firstWatch, string gap)
+    {
+        var earlier = $"{Put},\"pad\":\"{new string('x', 10_000)}\"";
+        Append(Rotated(2_000), 0, [Begin, .. Enumerable.Repeat(earlier, 1_999)]);
+        Append(_files.Current, 2_000, Put, Put);
+        // The clock was wrong for one line, which must not hide the lines before it.
+        Append(_files.Current, 5, Put);
+        Append(_files.Current, 2_002, Put);
+        var (search, position) =
+            (new SearchAuditRequest { Since = Microseconds(2_001) }, new AuditPosition());
+        var filter = new AuditFilter(search, position, logsReads: true) { FirstWatch = firstWatch };
+
+        Assert.False(new AuditReader(_files, position, filter).ReadPage());
+
+        Assert.Equal(2, filter.Page.Entries.Count);
+        Assert.InRange(position.Offset, 18_000_000, 20_000_000);
+        Assert.Equal(gap.Length == 0 ? 0 : 1, filter.Page.Gaps.Count);
+        Assert.All(filter.Page.Gaps, text => Assert.Contains(gap, text, StringComparison.Ordinal));
+    }
+
+    [Theory]
     [InlineData("anna", 1, 0, "3 1")]
     [InlineData("anna@CORP", 0, 0, "2")]
     [InlineData("", 1, 2, "2 1")]
