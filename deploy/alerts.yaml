@@ -44,6 +44,15 @@ groups:
         expr: increase(kv_values_damaged_total[1h]) > 0
         labels: {severity: warning}
         annotations: {summary: "{{ $labels.instance }} has read damaged values"}
+      - alert: KvDataKeyMissing
+        expr: kv_data_keys_missing > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations: {summary: "{{ $labels.instance }} lacks a data key of its secrets"}
+      - alert: KvAuditLogFailing
+        expr: increase(kv_audit_log_dropped_lines_total[15m]) > 0
+        labels: {severity: warning}
+        annotations: {summary: "{{ $labels.instance }} could not write lines of its audit log"}
       - alert: KvBackupLate
         expr: kv_backup_age_seconds > 60
         for: 5m

@@ -34,7 +34,7 @@ case "${1:-}" in
     ;;
   step)
     "$root/scripts/dev/install.sh" previous >&2
-    measure_module step.ps1 -Previous "$root"/artifacts/previous/0.7.0/Kv/Kv.psd1 "${@:2}"
+    measure_module step.ps1 -Previous "$root"/artifacts/previous/0.8.0/Kv/Kv.psd1 "${@:2}"
     ;;
   keys)
     build Client.Bench

@@ -170,6 +170,7 @@ module internal Access =
             | Command.LeaseCheckpoint _
             | Command.LeaseExpire _
             | Command.MemberPublish _
+            | Command.MemberReleases _
             | Command.ClusterVersion _
             | Command.V2Write _
             | Command.V2Expire _

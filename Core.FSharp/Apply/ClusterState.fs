@@ -20,6 +20,8 @@ type internal ClusterState = {
     Version: string
     /// The target version of a downgrade in progress; empty if there is none.
     DowngradeTarget: string
+    /// The release of Kv that each member has reported. None until all members can read this field.
+    Releases: Map<NodeId, Version> option
     /// The rules of the cluster's etcd members; null if it has none.
     Etcd: EtcdRules
     /// Used only with some etcd releases.
@@ -68,6 +70,7 @@ module internal ClusterState =
         Alarms = Array.Empty<struct (NodeId * AlarmKind)>()
         Version = ""
         DowngradeTarget = ""
+        Releases = None
         Etcd = null
         AlarmEffect = AlarmEffect.None
     }
@@ -109,6 +112,19 @@ module internal ClusterState =
             let next = Member(id, name, known.PeerUrls, clientUrls, known.IsLearner)
             struct (StoreError.None, next))
 
+    /// Skips members that have been removed since their report.
+    let noteReleases (state: ClusterState) (reported: Map<NodeId, Version>) : ClusterState =
+        let note known (id: NodeId) (release: Version) =
+            if isNull (find state id) then
+                known
+            else
+                Map.add id release known
+
+        {
+            state with
+                Releases = Some(Map.fold note (defaultArg state.Releases Map.empty) reported)
+        }
+
     /// A removed id stays removed: adding it again is refused like any other operation on it.
     let add (state: ClusterState) (added: Member) : struct (StoreError * ClusterState) =
         if Array.contains added.Id state.Removed then
@@ -133,6 +149,7 @@ module internal ClusterState =
                 state with
                     Members = Array.filter (fun (m: Member) -> m.Id <> id) state.Members
                     Removed = Array.sort (Array.append state.Removed [| id |])
+                    Releases = Option.map (Map.remove id) state.Releases
                     // A removed member takes its corruption alarm with it. Clusters with etcd members keep
                     // the alarm.
                     Alarms =

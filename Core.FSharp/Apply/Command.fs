@@ -84,3 +84,6 @@ type Command =
     | TokenEnd of Token: EndedToken * Now: int64
     /// Needs `EnableChanges`.
     | Secret of Change: SecretChange
+    /// The releases of Kv that these members run. The first such command needs `ReleaseRules.FirstRecorded`
+    /// on every member.
+    | MemberReleases of Releases: Map<NodeId, Version>

@@ -79,6 +79,9 @@ module internal CommandTag =
     let Secret = 30uy
 
     [<Literal>]
+    let MemberReleases = 31uy
+
+    [<Literal>]
     let V2Write = 40uy
 
     [<Literal>]
@@ -131,6 +134,25 @@ module internal MemberCodec =
         let peerUrls = reader.Texts()
         let clientUrls = reader.Texts()
         Member(id, name, peerUrls, clientUrls, isLearner)
+
+    let writeReleases (writer: FieldWriter) (releases: Map<NodeId, Version>) : unit =
+        writer.Varint(uint64 releases.Count)
+
+        for entry in releases do
+            writer.Fixed64 entry.Key
+            writer.Text(entry.Value.ToString())
+
+    let readReleases (reader: byref<FieldReader>) : Map<NodeId, Version> =
+        let mutable releases = Map.empty
+
+        for _ in 1 .. reader.Count 9 do
+            let id: NodeId = reader.Fixed64()
+
+            match Version.TryParse(reader.Text()) with
+            | true, release -> releases <- Map.add id release releases
+            | _ -> reader.Fail()
+
+        releases
 
 [<RequireQualifiedAccess>]
 module private CommandFields =
@@ -237,6 +259,9 @@ module private CommandFields =
         | Command.Secret change ->
             writer.Byte CommandTag.Secret
             SecretCodec.write writer change
+        | Command.MemberReleases releases ->
+            writer.Byte CommandTag.MemberReleases
+            MemberCodec.writeReleases writer releases
 
     let private readCheckpoint (reader: byref<FieldReader>) : Command =
         let count = reader.Count 2
@@ -323,6 +348,7 @@ module private CommandFields =
         | CommandTag.EnableChanges -> Command.EnableChanges
         | CommandTag.Change -> Command.Change(ChangeCodec.read &reader)
         | CommandTag.Secret -> Command.Secret(SecretCodec.read &reader)
+        | CommandTag.MemberReleases -> Command.MemberReleases(MemberCodec.readReleases &reader)
         | _ ->
             reader.Fail()
             Unchecked.defaultof<Command>
@@ -377,6 +403,7 @@ type CommandCodec private () =
         | Command.MemberRemove _
         | Command.MemberPromote _
         | Command.MemberUpdate _
+        | Command.MemberReleases _
         | Command.ClusterVersion _
         | Command.AlarmRaise _
         | Command.AlarmClear _

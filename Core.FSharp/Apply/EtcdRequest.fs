@@ -377,6 +377,7 @@ module internal EtcdRequest =
         | Command.Nothing
         | Command.LeaveEtcd
         | Command.EnableChanges
+        | Command.MemberReleases _
         | Command.TokenEnd _
         | Command.Secret _
         | Command.Change _ -> ValueNone

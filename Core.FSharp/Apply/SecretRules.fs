@@ -118,6 +118,15 @@ module internal SecretRules =
         else
             table
 
+    /// Notes a row that no rule has checked, because etcd may have written it.
+    let afterImport (row: Row) (table: SecretTable) : SecretTable =
+        let id = SecretReference.IdIn row
+
+        if id <> Guid.Empty && table.Versions.ContainsKey id then
+            SecretTable.hold row.Key id row.ModRevision table
+        else
+            table
+
     /// Releases the versions that are no longer in the history of their keys.
     let afterCompaction (view: KeyspaceView) (table: SecretTable) : SecretTable =
         let mutable rest = table

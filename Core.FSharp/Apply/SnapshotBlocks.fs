@@ -337,8 +337,10 @@ type internal SnapshotBlocks
 
         writer.Text data.Cluster.Version
 
-        if data.Cluster.DowngradeTarget.Length > 0 then
+        if data.Cluster.DowngradeTarget.Length > 0 || data.Cluster.Releases.IsSome then
             writer.Text data.Cluster.DowngradeTarget
+
+        Option.iter (MemberCodec.writeReleases writer) data.Cluster.Releases
 
         stage <-
             if data.Leases.IsEmpty then

@@ -135,6 +135,12 @@ type SnapshotReader(largeBytes: int, known: StoreState, earlier: PartialSnapshot
         let version = reader.Text()
         let target = if reader.Left > 0 then reader.Text() else ""
 
+        let releases =
+            if reader.Left > 0 then
+                Some(MemberCodec.readReleases &reader)
+            else
+                None
+
         if
             revision < 1L
             || revision > int64 Limits.countMax
@@ -159,6 +165,7 @@ type SnapshotReader(largeBytes: int, known: StoreState, earlier: PartialSnapshot
                 Alarms = alarms
                 Version = version
                 DowngradeTarget = target
+                Releases = releases
                 Etcd = null
                 AlarmEffect = AlarmEffect.None
             }

@@ -32,7 +32,7 @@ type StateImport() =
     let mutable isAuthEnabled = false
     let mutable authRevision = 1UL
     let mutable changes: ChangeBlockReader = null
-    let mutable goOn: StoreData -> StoreData = fun data -> data.WithChanges changes
+    let mutable follow: (StoreData -> StoreData) option = None
 
     let hasLease (id: LeaseId) = leases.ContainsKey id
 
@@ -93,6 +93,24 @@ type StateImport() =
             first <- stop
 
         if isFitting then builder.Build() else ValueNone
+
+    /// etcd copies and renames references without updating the holders of their versions. Older rows
+    /// in the history do not count, because `Clear` may have taken their versions away.
+    let withChanges (data: StoreData) : StoreData =
+        let next = data.WithChanges changes
+        let mutable secrets = next.Secrets
+        let mutable first = 0
+
+        while secrets.IsEnabled && first < count do
+            let stop = endOf first
+
+            for i in firstKept first stop .. stop - 1 do
+                if i = stop - 1 || rows[i].ModRevision > changes.Revision then
+                    secrets <- SecretRules.afterImport rows[i] secrets
+
+            first <- stop
+
+        { next with Secrets = secrets }
 
     /// Largest revision that can be imported.
     static member RevisionMax: Revision = int64 Limits.countMax
@@ -200,8 +218,8 @@ type StateImport() =
             downgradeTarget: string,
             etcd: EtcdRules
         ) : unit =
-        goOn <-
-            fun data -> {
+        follow <-
+            Some(fun data -> {
                 data with
                     Configuration = configuration
                     Cluster = {
@@ -211,7 +229,7 @@ type StateImport() =
                             DowngradeTarget = downgradeTarget
                             Etcd = etcd
                     }
-            }
+            })
 
     /// Returns the state for a cluster with these members at this position in the log, or null if the rows
     /// are inconsistent. Call it only once.
@@ -244,8 +262,10 @@ type StateImport() =
                     data.Cluster
                     alarms
 
+            let finish = defaultArg follow withChanges
+
             StoreState(
-                goOn {
+                finish {
                     data with
                         AppliedIndex = index
                         AppliedTerm = term

@@ -297,6 +297,13 @@ type StoreState internal (data: StoreData) =
     member _.ClusterVersion: string = data.Cluster.Version
     /// The target version of a downgrade, such as "3.5.0"; empty if there is none.
     member _.DowngradeTarget: string = data.Cluster.DowngradeTarget
+    /// True once the state has the releases of the members; see `ReleaseRules`.
+    member _.HasReleases: bool = data.Cluster.Releases.IsSome
+
+    /// The release of Kv that a member has reported; null if the state has none for it.
+    member _.ReleaseOf(id: NodeId) : Version =
+        data.Cluster.Releases |> Option.bind (Map.tryFind id) |> Option.toObj
+
     /// The rules for applying entries while the cluster has etcd members; null if it has none.
     member _.Etcd: EtcdRules = data.Cluster.Etcd
     /// The tree of etcd's v2 API, which is separate from the keys above.

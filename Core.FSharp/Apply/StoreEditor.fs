@@ -386,6 +386,7 @@ type internal StoreEditor(start: StoreData, values: ComparedValues, mayDefer: bo
         | Command.MemberRemove _
         | Command.MemberPromote _
         | Command.MemberUpdate _
+        | Command.MemberReleases _
         | Command.ClusterVersion _
         | Command.AlarmRaise _
         | Command.AlarmClear _
@@ -418,6 +419,8 @@ type internal StoreEditor(start: StoreData, values: ComparedValues, mayDefer: bo
         | Command.MemberRemove id -> takeCluster (ClusterState.remove cluster id)
         | Command.MemberPromote id -> takeCluster (ClusterState.promote cluster id)
         | Command.MemberUpdate(id, urls) -> takeCluster (ClusterState.updateUrls cluster id urls)
+        | Command.MemberReleases releases ->
+            takeCluster (struct (StoreError.None, ClusterState.noteReleases cluster releases))
         | Command.ClusterVersion version ->
             takeCluster (struct (StoreError.None, { cluster with Version = version }))
         | Command.AlarmRaise(node, kind) -> takeAlarms (ClusterState.raiseAlarm cluster node kind)

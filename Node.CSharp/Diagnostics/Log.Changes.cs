@@ -3,8 +3,10 @@ namespace Kv.Node.Diagnostics;
 
 internal static partial class Log
 {
-    [LoggerMessage(
-        760, LogLevel.Information,
-        "enabled large changes and the records of revisions; members before Kv 0.7.0 are now refused")]
+    [LoggerMessage(760, LogLevel.Information, "enabled large changes and the records of revisions")]
     public static partial void ChangesEnabled(this ILogger logger);
+
+    [LoggerMessage(
+        761, LogLevel.Information, "all members run Kv {Release} or later; earlier releases are now refused")]
+    public static partial void ReleasesRecorded(this ILogger logger, Version release);
 }

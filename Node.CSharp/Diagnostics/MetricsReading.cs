@@ -64,6 +64,8 @@ internal sealed record MetricsReading
 
     public long DamagedValues { get; init; }
 
+    public int MissingDataKeys { get; init; }
+
     public long MissingValueBytes { get; init; }
 
     /// <summary>In seconds.</summary>

@@ -151,6 +151,9 @@ internal sealed class StateMetrics
         Gauge(factory, "kv_value_files_bytes", "Size of the files with values, including unused space, in bytes.", r => r.ValueFileBytes);
         Counter(factory, "kv_values_damaged_total", "Reads that found a damaged value on this member's disk.", r => r.DamagedValues);
         Gauge(factory, "kv_values_unrepaired_bytes", "Size of the values that are still in missing or damaged files, in bytes.", r => r.MissingValueBytes);
+        Gauge(
+            factory, "kv_data_keys_missing", "Data keys that this member needs for its secrets, but lacks.",
+            r => r.MissingDataKeys);
         Gauge(factory, "kv_value_oldest_pin_seconds", "Age of the oldest reader that keeps value files from being deleted.", r => r.OldestPinAge);
     }
 

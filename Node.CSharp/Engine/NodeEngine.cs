@@ -41,6 +41,7 @@ internal sealed class NodeEngine : IAsyncDisposable
     private readonly QuotaSubsystem _quotas;
     private readonly MembershipSubsystem _membership;
     private readonly IntegritySubsystem _integrity;
+    private readonly SecretSubsystem _secrets;
     private readonly EtcdSubsystem _etcd;
     private readonly BackupSubsystem _backups;
     private readonly CancellationTokenSource _stopping = new();
@@ -76,6 +77,7 @@ internal sealed class NodeEngine : IAsyncDisposable
         Secrets = new SecretSubsystem(Context, storage.DataKeys, network, _replication, ChangeSupport).Keeper;
         Joins = new(Context, network, peers, _replication, Membership);
         _integrity = new(Context, network, _pipeline, _replication, Transfer, _quotas.Capacities);
+        _secrets = new(Context, storage.DataKeys, network, _replication, Releases, Health);
         Priorities =
             new PrioritySubsystem(Context, network, _pipeline, _replication, Transfer, Health).Members;
         _etcd = new(Context, network, _pipeline, _replication, _membership, _quotas.Members, Hashes);
@@ -116,9 +118,11 @@ internal sealed class NodeEngine : IAsyncDisposable
     /// <summary>Membership changes; requests are forwarded to the leader.</summary>
     public MembershipKeeper Membership => _membership.Keeper;
 
-    public ChangeSupport ChangeSupport => _membership.ChangeSupport;
+    public ReleaseGate Releases => _membership.Releases;
 
-    public SecretKeeper Secrets { get; }
+    public bool AreValuesLagging => _values.Mover.IsLagging;
+
+    public SecretKeeper Secrets => _secrets.Keeper;
 
     public V2History V2History => _quotas.V2History;
 
@@ -186,7 +190,7 @@ internal sealed class NodeEngine : IAsyncDisposable
     {
         await Joins.FinishJoinAsync(token);
         await _membership.PublishAsync(token);
-        await ChangeSupport.TryEnableAsync(token);
+        await Releases.TryRecordAsync(token);
         if (_recoveredBytes > RecoveredBytesMax && HeapGuard.IsQuickToCollect(Store.State.MemoryBytes))
         {
             await _values.Mover.FinishAsync();
@@ -220,6 +224,7 @@ internal sealed class NodeEngine : IAsyncDisposable
         // Before anything that waits for the disk.
         Store.FailAll();
         await Context.Timers.DiskWork.DisposeAsync();
+        _secrets.Monitor.Check();
         _replication.Finish();
         Backups?.Dispose();
         await _snapshots.FinishAsync();
@@ -269,6 +274,7 @@ internal sealed class NodeEngine : IAsyncDisposable
             DiskValueBytes = state.DiskBytes,
             ValueFileBytes = _storage.Values.Bytes,
             DamagedValues = _storage.Values.DamagedCount,
+            MissingDataKeys = _secrets.Monitor.MissingCount,
             MissingValueBytes = _values.FileRepair.PendingBytes,
             OldestPinAge = _storage.Values.OldestPinAge.TotalSeconds,
             QuotaBytes = Quota.BindingLimitFor(state),

@@ -62,7 +62,7 @@ internal static class ClientApi
             .AddSingleton(engine.Transfer)
             .AddSingleton(engine.Leases)
             .AddSingleton(engine.Membership)
-            .AddSingleton(engine.ChangeSupport)
+            .AddSingleton(engine.Releases)
             .AddSingleton(engine.Secrets)
             .AddSingleton(engine.Quota)
             .AddSingleton(engine.V2History)

@@ -66,7 +66,7 @@ internal sealed class PeerClient(PeerOptions options, HttpClient? shared = null)
         return new(outcome, Reason: reason);
     }
 
-    public async Task<PeerVersions?> ReadVersionsAsync(Uri url, CancellationToken token)
+    private async Task<PeerVersions?> ReadVersionsAsync(Uri url, CancellationToken token)
     {
         using var request = PeerHttp.CreateRequest(HttpMethod.Get, url, PeerPaths.Version, options, 0);
         using var response = await _client.SendAsync(request, token);

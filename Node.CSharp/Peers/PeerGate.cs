@@ -24,7 +24,7 @@ internal sealed class PeerGate(PeerServerContext context, ILogger logger)
             return;
         }
 
-        if (await PeerRelease.FindRefusalAsync(context, http, sender) is { } refusal)
+        if (!isOfEtcd && PeerRelease.FindRefusal(context.Handler.State, http.Request.Headers) is { } refusal)
         {
             await RefuseAsync(http, StatusCodes.Status412PreconditionFailed, refusal);
             return;

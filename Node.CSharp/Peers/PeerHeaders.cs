@@ -16,7 +16,7 @@ internal static class PeerHeaders
 
     public const string Version = "X-Server-Version";
 
-    /// <summary>The sender's release of Kv. Not sent by etcd, or by Kv before 0.7.0.</summary>
+    /// <summary>The sender's release of Kv. Not sent by etcd.</summary>
     public const string Release = "X-Kv-Version";
 
     public const string PeerUrls = "X-PeerURLs";

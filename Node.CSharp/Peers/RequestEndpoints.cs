@@ -22,7 +22,8 @@ internal sealed class RequestEndpoints(PeerServerContext context, PeerGate gate)
         }
 
         // A join would remove the node's former member, and add a learner that can never catch up.
-        if (request == PeerCatalog.Join && PeerRelease.FindJoinRefusal(http) is { } refusal)
+        if (request == PeerCatalog.Join
+            && PeerRelease.FindRefusal(context.Handler.State, http.Request.Headers) is { } refusal)
         {
             await gate.RefuseAsync(http, StatusCodes.Status412PreconditionFailed, refusal);
             return;

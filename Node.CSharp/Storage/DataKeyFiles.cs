@@ -56,7 +56,7 @@ internal static class DataKeyFiles
             return;
         }
 
-        new DataFormat(disk, options).NoteSecrets();
+        new DataFormat(disk, options).RaiseTo(DataFormat.WithSecrets);
         if (IsDamaged(disk, options))
         {
             var path = DataDirectory.DataKeys(options);

@@ -39,11 +39,9 @@ internal sealed class DataKeyRing
 
         // The previous process may have ended between the rename and the sync.
         disk.SyncDirectory(DataDirectory.Own(options));
-        using var file = disk.OpenRead(Path);
-        var bytes = new byte[FileBytesMax];
         try
         {
-            _keys = With(DataKeyText.Parse(Encoding.UTF8.GetString(bytes, 0, file.Read(bytes, 0))));
+            _keys = With(DataKeyText.Parse(ReadText()));
         }
         catch (FormatException problem)
         {
@@ -67,19 +65,51 @@ internal sealed class DataKeyRing
     {
         lock (_writing)
         {
-            var all = With(keys);
-            if (all.Count > AcceptedMax)
+            if (With(keys) is var all && all.Count > _keys.Count)
             {
-                throw new InvalidDataException($"a member keeps at most {AcceptedMax} data keys");
-            }
-
-            if (all.Count > _keys.Count)
-            {
-                new DataFormat(_disk, _options).NoteSecrets();
-                _disk.Replace(Path, Path + ".new", DataKeyText.Format(all.Values));
-                _keys = all;
+                Store(all);
             }
         }
+    }
+
+    /// <summary>Writes the file again if it has lost a key, and takes the keys that an operator has copied
+    /// into it.</summary>
+    /// <returns>True if the file was missing, damaged or incomplete.</returns>
+    /// <exception cref="DiskFailureException">The file cannot be read or written.</exception>
+    /// <exception cref="InvalidDataException">The file has too many keys.</exception>
+    public bool Repair()
+    {
+        lock (_writing)
+        {
+            var stored = DataKeyText.ParseIntact(_disk.Exists(Path) ? ReadText() : "", out var damage);
+            var hasLostKeys = _keys.Keys.Except(stored.Select(Cipher.IdOf)).Any();
+            var isBroken = hasLostKeys || (damage is not null && !_keys.IsEmpty);
+            if (With(stored) is var all && (isBroken || all.Count > _keys.Count))
+            {
+                Store(all);
+            }
+
+            return isBroken;
+        }
+    }
+
+    private string ReadText()
+    {
+        using var file = _disk.OpenRead(Path);
+        var bytes = new byte[Math.Min(file.Length, FileBytesMax)];
+        return Encoding.UTF8.GetString(bytes, 0, file.Read(bytes, 0));
+    }
+
+    private void Store(ImmutableSortedDictionary<ulong, byte[]> all)
+    {
+        if (all.Count > AcceptedMax)
+        {
+            throw new InvalidDataException($"a member keeps at most {AcceptedMax} data keys");
+        }
+
+        new DataFormat(_disk, _options).RaiseTo(DataFormat.WithSecrets);
+        _disk.Replace(Path, Path + ".new", DataKeyText.Format(all.Values));
+        _keys = all;
     }
 
     private ImmutableSortedDictionary<ulong, byte[]> With(IEnumerable<byte[]> keys) =>

@@ -10,6 +10,8 @@ internal static class DataKeyText
 
     public static string NameOf(ulong id) => $"{id:x16}";
 
+    public static string NamesOf(IEnumerable<ulong> ids) => string.Join(", ", ids.Select(NameOf));
+
     public static byte[] Format(IEnumerable<byte[]> keys) => Encoding.ASCII.GetBytes(
         string.Concat(keys.Select(LineOf).Prepend(Heading).Select(line => line + "\n")));
 

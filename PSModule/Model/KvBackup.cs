@@ -36,6 +36,10 @@ public sealed class KvBackup
     /// <summary>The number of retained snapshots that are known to be damaged, or whose log is.</summary>
     public int DamagedSnapshots => _status.Damaged;
 
+    /// <summary>True if a restore on other machines also needs the file from Save-KvDataKey; null for users
+    /// other than root.</summary>
+    public bool? NeedsDataKeyFile => _status.NeedsDataKeyFile;
+
     /// <summary>The latest restore point, its age and the problem.</summary>
     public override string ToString() => (LatestRestorePoint is null ? "no restore point yet" : FormattableString.Invariant($"{LatestRestorePoint:s} ({Age})"))
         + (Problem.Length > 0 ? $": {Problem}" : string.Empty);

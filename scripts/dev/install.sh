@@ -7,11 +7,11 @@
 #   system      tools for networks and file systems; as root or with sudo
 #   machines    systemd, ssh, sudo, and an SSH server in artifacts/sshd; as root or with sudo
 #   domain      a small Debian with Samba's domain controller, SSSD and MIT Kerberos, in artifacts/domain; as root or with sudo
-#   previous    Kv 0.7.0, in artifacts/previous
+#   previous    Kv 0.8.0, in artifacts/previous
 #   compiler    a C compiler; as root or with sudo
 #   image       skopeo and umoci, which build container images; as root or with sudo
 #   kubernetes  Helm, Kubernetes, CoreDNS and containerd, in artifacts/kubernetes; needs micromamba or conda, and root or sudo
-#   old-chart   the chart and the self-contained kvnode of Kv 0.7.0, in artifacts/old-chart
+#   old-chart   the chart and the self-contained kvnode of Kv 0.8.0, in artifacts/old-chart
 #   release     a C compiler, the tools for images, and Helm, Syft and glibc 2.28 in artifacts/release-tools; needs micromamba or conda
 #   signing     osslsigncode 2.8 or later, OpenSSL and zip; as root or with sudo
 #   arm64       a cross compiler, and glibc 2.28 in artifacts/arm64; needs micromamba or conda
@@ -212,34 +212,28 @@ install_domain() (
 )
 
 install_previous() {
-  local folder=artifacts/previous/0.7.0 sources part
+  local folder=artifacts/previous/0.8.0 sources part
   [ ! -e "$folder/Kv/Kv.psd1" ] || return 0
-  echo "building Kv 0.7.0, whose clusters must stay manageable"
+  echo "building Kv 0.8.0, whose clusters must stay manageable"
   sources=$(mktemp -d)
-  git archive d0f52927 | tar -x -C "$sources" ||
+  git archive a437b640 | tar -x -C "$sources" ||
     fail "this needs the repository's history: run git fetch --unshallow"
-  # That release asks for the SDK 10. A later SDK builds it, and a later runtime runs it.
-  rm "$sources/global.json"
-  local -x RollForward=Major
   KV_NATIVE=0 "$sources/scripts/dev/publish-kvctl.sh" "$PWD/$folder/kvnode"
   for part in Node.CSharp:kvnode PSModule:Kv; do
     dotnet publish "$sources/${part%:*}" -c Release -o "$folder/${part#*:}" -v quiet --nologo \
       -p:RunAnalyzers=false -p:TreatWarningsAsErrors=false
   done
-  # The deployment cmdlets require exactly the runtime that this file names.
-  sed -i 's/"version": "10\.0\.0"/"version": "11.0.0"/' "$folder/kvnode/kvnode.runtimeconfig.json"
   rm -rf "$sources"
 }
 
 # An image has no .NET, so it cannot run the builds of install_previous.
 install_old-chart() {
   local folder=artifacts/old-chart sources
-  ! grep -qsx 'version: 0.7.0' $folder/deploy/helm/kv/Chart.yaml || return 0
+  ! grep -qsx 'version: 0.8.0' $folder/deploy/helm/kv/Chart.yaml || return 0
   rm -rf $folder
-  echo "building Kv 0.7.0, whose pods must be upgradable"
+  echo "building Kv 0.8.0, whose pods must be upgradable"
   sources=$(mktemp -d)
-  git archive d0f52927 | tar -x -C "$sources" || fail "this needs the repository's history: run git fetch --unshallow"
-  rm "$sources/global.json"
+  git archive a437b640 | tar -x -C "$sources" || fail "this needs the repository's history: run git fetch --unshallow"
   dotnet publish "$sources/Node.CSharp" -c Release -o $folder/kvnode -v quiet --nologo --self-contained \
     -p:PublishReadyToRun=false -p:RunAnalyzers=false -p:TreatWarningsAsErrors=false
   mv "$sources/deploy" $folder

@@ -4,4 +4,4 @@
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 scripts/dev/install.sh etcd previous
-scripts/bench.sh load upgrade "$PWD/artifacts/previous/0.7.0/kvnode/kvnode"
+scripts/bench.sh load upgrade "$PWD/artifacts/previous/0.8.0/kvnode/kvnode"

@@ -24,8 +24,13 @@ internal static class SecretWire
     public static ClearSecretsResponse ToCore(Proto.ClearSecretsResponse cleared) =>
         new() { Header = cleared.Header.ToCore(), Destroyed = cleared.Destroyed, Keys = cleared.Keys };
 
-    public static ReplaceDataKeyResponse ToCore(Proto.ReplaceDataKeyResponse replaced) =>
-        new() { Header = replaced.Header.ToCore(), DataKey = replaced.DataKey, Versions = replaced.Versions };
+    public static ReplaceDataKeyResponse ToCore(Proto.ReplaceDataKeyResponse replaced) => new()
+    {
+        Header = replaced.Header.ToCore(),
+        DataKey = replaced.DataKey,
+        Versions = replaced.Versions,
+        IsContinued = replaced.IsContinued,
+    };
 
     public static SaveDataKeysResponse ToCore(Proto.SaveDataKeysResponse saved) =>
         new() { Header = saved.Header.ToCore(), File = saved.File.ToCore() };

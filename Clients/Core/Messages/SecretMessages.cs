@@ -88,6 +88,9 @@ internal sealed class ReplaceDataKeyResponse : Response
     public string DataKey { get; set; } = "";
 
     public long Versions { get; set; }
+
+    /// <summary>True if the call has finished an earlier replacement, and has not created a key.</summary>
+    public bool IsContinued { get; set; }
 }
 
 internal sealed class SaveDataKeysRequest : IRequest<SaveDataKeysResponse>, IConfidential

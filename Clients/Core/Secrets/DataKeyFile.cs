@@ -8,7 +8,15 @@ internal static class DataKeyFile
     public const string CtlCommand = "\"kvctl data-key save FILE\"";
 
     public const string NoKey =
-        "The cluster has no data key yet, so nothing was saved. It creates one with its first secret.";
+        "The member has returned no data key, so nothing was saved. Upgrade it, or write a secret first.";
+
+    public const string Unfinished =
+        "A new data key may already be in use, so a saved file with the data keys may be outdated. Repeat "
+        + "the command to finish the replacement, and then save the file again.";
+
+    public const string Continued =
+        "This command has finished an earlier replacement, and has created no further key. If the key of "
+        + "that replacement may have been stolen, repeat the command.";
 
     /// <summary>More than the file of a cluster with the maximum number of keys.</summary>
     private const int BytesMax = 1 << 20;

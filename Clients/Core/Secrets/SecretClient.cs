@@ -86,7 +86,8 @@ internal sealed class SecretClient(ClusterClient client, Call call)
         if (found.Find(secret => secret.IsLost) is { } lost)
         {
             var message = $"The secret '{KvText.Decode(lost.Key)}' has no value, because the cluster was "
-                + "restored without its data key. Write the secret again.";
+                + "restored without its data key, or has taken the key over from etcd. "
+                + "Write the secret again.";
             throw client.Fail(FailureKind.Refused, RpcCode.DataLoss, message);
         }
 
@@ -121,13 +122,30 @@ internal sealed class SecretClient(ClusterClient client, Call call)
     public Task<ClearSecretsResponse> ClearAsync(byte[] key, byte[]? rangeEnd) =>
         SendAsync(new ClearSecretsRequest { Key = key, RangeEnd = rangeEnd }, new(IsRepeatable: false));
 
-    public Task<ReplaceDataKeyResponse> ReplaceDataKeyAsync() =>
-        new SecretClient(client, call with { Timeout = call.Timeout ?? ReplacementTimeout })
-            .SendAsync(new ReplaceDataKeyRequest(), new(IsRepeatable: false));
+    public async Task<ReplaceDataKeyResponse> ReplaceDataKeyAsync()
+    {
+        var patient = new SecretClient(client, call with { Timeout = call.Timeout ?? ReplacementTimeout });
+        try
+        {
+            return await patient.SendAsync(new ReplaceDataKeyRequest(), new(IsRepeatable: false))
+                .ConfigureAwait(false);
+        }
+        catch (Exception problem) when (problem.AsFailure() is { } failure && MayHaveBegun(failure))
+        {
+            var message = $"{failure.Message.TrimEnd('.')}. {DataKeyFile.Unfinished}";
+            throw client.Fail(failure with { Message = message });
+        }
+    }
 
-    /// <summary>Returns the file that the restore of a snapshot needs; empty without secrets.</summary>
+    /// <summary>Returns the file that the restore of a snapshot needs. A cluster without a data key
+    /// creates one.</summary>
     public async Task<byte[]> SaveDataKeysAsync() =>
         (await SendAsync(new SaveDataKeysRequest(), new(IsRepeatable: true)).ConfigureAwait(false)).File;
+
+    private static bool MayHaveBegun(Failure failure) =>
+        failure.Kind is FailureKind.OutcomeUnknown or FailureKind.Unavailable or FailureKind.Refused
+        && failure.Code is not (RpcCode.PermissionDenied or RpcCode.Unauthenticated)
+        && failure.Code != RpcCode.InvalidArgument;
 
     private static T[] BatchOf<T>(IReadOnlyList<T> items, int start, Func<T, int> sizeOf)
     {

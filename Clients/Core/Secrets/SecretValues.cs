@@ -15,7 +15,7 @@ internal static class SecretValues
 
     private const int IdDigits = 32;
 
-    private static readonly byte[] Prefix = Encoding.ASCII.GetBytes("kv-secret:");
+    public static readonly byte[] Prefix = Encoding.ASCII.GetBytes("kv-secret:");
 
     /// <summary>Stands for a version that has not been stored. The cluster refuses to write it.</summary>
     public static byte[] Placeholder => [.. Prefix, .. Enumerable.Repeat((byte)'f', IdDigits)];
@@ -23,8 +23,10 @@ internal static class SecretValues
     /// <summary>The vault adds the name of a .NET type, as in "text:String".</summary>
     public static bool IsText(string type) => type.StartsWith(Text, StringComparison.Ordinal);
 
+    /// <summary>No version has an id of only zeros, so the cluster treats that value as plain.</summary>
     public static bool IsReference(byte[]? value) =>
         value?.Length == Prefix.Length + IdDigits
         && KeyBytes.Begins(value, Prefix)
-        && value.Skip(Prefix.Length).All(digit => (char)digit is (>= '0' and <= '9') or (>= 'a' and <= 'f'));
+        && value.Skip(Prefix.Length).All(digit => (char)digit is (>= '0' and <= '9') or (>= 'a' and <= 'f'))
+        && value.Skip(Prefix.Length).Any(digit => digit != '0');
 }

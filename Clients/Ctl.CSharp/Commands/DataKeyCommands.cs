@@ -60,6 +60,11 @@ internal sealed class DataKeyReplaceCommand()
         using var connection = await run.ConnectAsync();
         var reply = await new SecretClient(connection.Core, CancellationToken.None).ReplaceDataKeyAsync();
         run.Output.Line($"Data key {reply.DataKey} now encrypts all versions of secrets ({reply.Versions})");
+        if (reply.IsContinued)
+        {
+            run.Output.Line(DataKeyFile.Continued);
+        }
+
         run.Output.Line(DataKeyFile.Outdated(DataKeyFile.CtlCommand));
     }
 }

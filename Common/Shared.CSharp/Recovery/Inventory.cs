@@ -37,6 +37,19 @@ internal sealed record Inventory
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
 #endif
     public string[]? MissingDataKeys { get; init; }
+
+    /// <summary>The secrets that need the <see cref="MissingDataKeys"/>, as a text for messages.</summary>
+#if NET
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+#endif
+    public string? AffectedSecrets { get; init; }
+
+    /// <summary>Further data keys, without which a restore loses only earlier versions and the output of
+    /// tasks; null if there are none.</summary>
+#if NET
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+#endif
+    public string[]? OptionalDataKeys { get; init; }
 }
 
 /// <param name="PasswordId">Changes whenever the password is set; null without a password.</param>

@@ -15,7 +15,7 @@ using Kv.Node.Protocol;
 namespace Kv.Node.Api.Auth;
 
 /// <summary>Ends a login on all members, with a log entry that contains a digest of its token.</summary>
-internal sealed class SignOuts(ReplicatedStore store, RpcGate gate, ITokens tokens, ChangeSupport support)
+internal sealed class SignOuts(ReplicatedStore store, RpcGate gate, ITokens tokens, ReleaseGate releases)
 {
     /// <summary>The console recognizes this message, and then does not renew a domain login.</summary>
     public static EtcdException Refusal => new(StatusCode.Unauthenticated, "auth: the user has signed out");
@@ -39,7 +39,7 @@ internal sealed class SignOuts(ReplicatedStore store, RpcGate gate, ITokens toke
         var now = TimeProvider.System.GetUtcNow();
         var ended = new EndedToken(caller.Name, DigestOf(text), ExpiryOf(text, now));
         store.ThrowIfClientsAreTurnedAway();
-        if (await support.TryRequireAsync(token) is { } obstacle)
+        if (await releases.FindObstacleAsync(ReleaseGate.Changes, token) is { } obstacle)
         {
             throw new EtcdException(
                 StatusCode.FailedPrecondition,

@@ -20,7 +20,7 @@ namespace Kv.Node.Api.Changes;
 /// <summary>Handles the service Changes for gRPC and JSON. Methods throw
 /// <see cref="EtcdException"/>.</summary>
 internal sealed class ChangeCalls(
-    ReplicatedStore store, NodeContext node, ChangeSupport support, ResponseHeaders headers,
+    ReplicatedStore store, NodeContext node, ReleaseGate releases, ResponseHeaders headers,
     ResponseLoader loader, RevisionTimes times)
 {
     /// <summary>A link that breaks at every large message must not carry the change forever.</summary>
@@ -148,7 +148,11 @@ internal sealed class ChangeCalls(
         Wire.ApplyRequest request, Caller caller, CallToken token)
     {
         StoreErrors.ThrowIfAny(store.State.Auth.CheckUser(caller));
-        await support.RequireAsync(token);
+        if (await releases.FindObstacleAsync(ReleaseGate.Changes, token) is { } obstacle)
+        {
+            throw ChangeErrors.NotEnabled(obstacle);
+        }
+
         var change = ApplyMessages.ToCore(request, node.Options.MaxRequestBytes);
         if (store.State.RevisionOfChange(change.Id) is > 0 and var revision)
         {

@@ -7,6 +7,7 @@ using Kv.Node.Api.Json;
 using Kv.Node.Engine.Backups;
 using Kv.Node.Engine.Replication;
 using Kv.Node.Protocol;
+using Kv.Node.Storage;
 using Kv.Node.Storage.Backups;
 
 namespace Kv.Node.Api.Http;
@@ -111,7 +112,7 @@ internal sealed class BackupEndpoint(
     private static string? Text(long milliseconds) =>
         milliseconds > 0 ? DateTimeOffset.FromUnixTimeMilliseconds(milliseconds).ToString("yyyy-MM-ddTHH:mm:ss.fffZ", CultureInfo.InvariantCulture) : null;
 
-    private static string Describe(BackupKeeper keeper, bool isOpen)
+    private string Describe(BackupKeeper keeper, bool isOpen)
     {
         var report = keeper.Report;
         var buffer = new ArrayBufferWriter<byte>();
@@ -125,6 +126,13 @@ internal sealed class BackupEndpoint(
             json.WriteString("problem", isOpen || report.Problem.Length == 0 ? report.Problem : "the backup has a problem: log in as root, or see the log of the member");
             json.WriteString("checked", Text(report.Checked * 1_000));
             json.WriteNumber("damaged", report.Damaged);
+            if (isOpen)
+            {
+                var needsFile = !keeper.IsEncrypted
+                    && MissingDataKeys.Of(store.State, []).Required.Length > 0;
+                json.WriteBoolean("needsDataKeyFile", needsFile);
+            }
+
             json.WriteEndObject();
         }
 

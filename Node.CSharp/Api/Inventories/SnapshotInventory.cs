@@ -5,9 +5,11 @@ using System.Text.Json;
 using Google.Protobuf;
 using Kv.Common.Recovery;
 using Kv.Core.Apply;
+using Kv.Core.Secrets;
 using Kv.Node.Platform;
 using Kv.Node.Storage;
 using Kv.Node.Storage.EtcdFile;
+using SecretValues = Kv.Client.Core.SecretValues;
 
 namespace Kv.Node.Api.Inventories;
 
@@ -20,6 +22,10 @@ internal sealed class SnapshotInventory
     private readonly TaskRecords _tasks = new();
     private readonly List<Member> _members = [];
     private readonly List<ulong> _removed = [];
+
+    /// <summary>The current version of each secret.</summary>
+    private readonly Dictionary<ByteString, Guid> _references = [];
+
     private ulong _index = 1;
 
     /// <exception cref="StorageException">The file cannot be read or is damaged.</exception>
@@ -45,7 +51,8 @@ internal sealed class SnapshotInventory
 
         // Only rows can make an import inconsistent, and this import has none.
         var state = found._state.Complete(0, [new Member(1, "", [], [], false)], [], 1, 1)!;
-        var dataKeys = RestoreKeys.Missing(state, []);
+        var dataKeys = MissingDataKeys.Of(
+            state.Secrets, [], key => found._references.GetValueOrDefault(ByteString.CopyFrom(key.Span)));
         return StateInventory.Of(state, found._members, found._removed).Lacking(dataKeys) with
         {
             Index = found._index,
@@ -57,8 +64,29 @@ internal sealed class SnapshotInventory
     private static ulong MemberId(ReadOnlySpan<byte> key) =>
         ulong.Parse(key, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture);
 
+    private void NoteReference(ReadOnlySpan<byte> revision, ReadOnlySpan<byte> row)
+    {
+        var mayRefer = row.IndexOf(SecretValues.Prefix) >= 0;
+        if (!mayRefer && _references.Count == 0)
+        {
+            return;
+        }
+
+        var key = ByteString.CopyFrom(RowReader.UserKey(row));
+        _references.Remove(key);
+        if (mayRefer && SecretReference.IdIn(RowReader.Read(revision, row)) is var id && id != Guid.Empty)
+        {
+            _references[key] = id;
+        }
+    }
+
     private void Add(string bucket, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
     {
+        if (bucket == EtcdBuckets.Key)
+        {
+            NoteReference(key, value);
+        }
+
         switch (bucket)
         {
             case EtcdBuckets.Auth when Ascii.Equals(key, EtcdBuckets.AuthEnabled) && value is [1]:

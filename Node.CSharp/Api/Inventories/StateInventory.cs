@@ -16,9 +16,12 @@ internal static class StateInventory
     /// <summary>In the units of <see cref="AuthState.Bytes"/>: about 6,000 users.</summary>
     public const long AuthBytesMax = 4 << 20;
 
-    public static Inventory Lacking(this Inventory inventory, ulong[] dataKeys) => dataKeys is []
-        ? inventory
-        : inventory with { MissingDataKeys = Array.ConvertAll(dataKeys, DataKeyText.NameOf) };
+    public static Inventory Lacking(this Inventory inventory, MissingDataKeys missing) => inventory with
+    {
+        MissingDataKeys = NamesOf(missing.Required),
+        OptionalDataKeys = NamesOf(missing.Optional),
+        AffectedSecrets = missing.Secrets is [] ? null : KeyNames.List(missing.Secrets),
+    };
 
     public static async Task<Inventory> OfAsync(StoreState state, ValueReader values, CancellationToken token)
     {
@@ -65,6 +68,9 @@ internal static class StateInventory
 
     public static string Fingerprint(ReadOnlySpan<byte> bytes) =>
         Convert.ToHexStringLower(SHA256.HashData(bytes), 0, sizeof(ulong));
+
+    private static string[]? NamesOf(ulong[] dataKeys) =>
+        dataKeys is [] ? null : Array.ConvertAll(dataKeys, DataKeyText.NameOf);
 
     /// <summary>The fingerprint hides the random salt of the hash, so nobody can test passwords against
     /// it.</summary>

@@ -85,7 +85,8 @@ internal sealed class MaintenanceCalls(
             verdict.Problems.Add(problem.Detail ?? problem.Reason);
             // The errors already have the alarms and the missing leader, in etcd's words.
             if (problem.Kind is HealthProblem.Stall or HealthProblem.Values
-                or HealthProblem.NoWrites or HealthProblem.LowDisk)
+                or HealthProblem.NoWrites or HealthProblem.LowDisk
+                or HealthProblem.DataKey or HealthProblem.AuditLog)
             {
                 response.Errors.Add(problem.Detail ?? problem.Reason);
             }

@@ -49,7 +49,7 @@ internal sealed class SnapshotCalls(ReplicatedStore store, ResponseLoader loader
 
     private static (EtcdFileWriter Image, string DataKeys) Describe(
         StoreState state, CancellationToken token) =>
-        (EtcdFileWriter.Of(state, token), RestoreKeys.Names(RestoreKeys.Missing(state, [])));
+        (EtcdFileWriter.Of(state, token), DataKeyText.NamesOf(MissingDataKeys.Of(state, []).Required));
 
     /// <summary>Divides a file into blobs. Each is valid until the next one is requested.</summary>
     private static async IAsyncEnumerable<ReadOnlyMemory<byte>> BlobsAsync(IAsyncEnumerable<ReadOnlyMemory<byte>> pieces)

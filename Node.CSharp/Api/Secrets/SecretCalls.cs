@@ -67,7 +67,7 @@ internal sealed class SecretCalls(
         var state = await store.ReadAsync(token);
         if (!state.Secrets.IsEnabled)
         {
-            // A member of an earlier release could not decode the command.
+            // An etcd member could not decode the command.
             StoreErrors.ThrowIfAny(state.Check(caller, command));
             return new() { Header = headers.At(state.Revision) };
         }
@@ -79,9 +79,14 @@ internal sealed class SecretCalls(
     public async ValueTask<ReplaceDataKeyResponse> ReplaceDataKeyAsync(
         ReplaceDataKeyRequest request, Caller caller, CallToken token)
     {
-        var (dataKey, versions) = await keeper.ReplaceDataKeyAsync(token);
-        var header = headers.At(store.State.Revision);
-        return new() { Header = header, DataKey = DataKeyText.NameOf(dataKey), Versions = versions };
+        var replacement = await keeper.ReplaceDataKeyAsync(token);
+        return new()
+        {
+            Header = headers.At(store.State.Revision),
+            DataKey = DataKeyText.NameOf(replacement.DataKey),
+            Versions = replacement.Versions,
+            IsContinued = replacement.IsContinued,
+        };
     }
 
     public async ValueTask<SaveDataKeysResponse> SaveDataKeysAsync(
@@ -90,7 +95,9 @@ internal sealed class SecretCalls(
         var state = await store.ReadAsync(token);
         StoreErrors.ThrowIfAny(state.Auth.CheckRoot(caller));
         keeper.RequireKeysFor(state);
-        var file = state.Secrets.IsEnabled ? DataKeyText.Format(keeper.Ring.Keys.Values) : [];
+        // An installation saves the file before the first secret, so the file must have the key for it.
+        await keeper.RequireDataKeyAsync(token);
+        var file = DataKeyText.Format(keeper.Ring.Keys.Values);
         return new() { Header = headers.At(state.Revision), File = UnsafeByteOperations.UnsafeWrap(file) };
     }
 

@@ -6,8 +6,8 @@ using Kv.Core.Auth;
 using Kv.Core.Mvcc;
 using Kv.Node.Api.Auth;
 using Kv.Node.Api.Grpc;
+using Kv.Node.Engine.Membership;
 using Kv.Node.Engine.Replication;
-using Kv.Node.Engine.Secrets;
 using Kv.Node.Options;
 using Kv.Node.Platform;
 using Kv.Node.Protocol;
@@ -19,7 +19,7 @@ namespace Kv.Node.Api.Security;
 /// <see cref="EtcdException"/>.</summary>
 internal sealed class SecurityCalls(
     ReplicatedStore store, ResponseHeaders headers, NodeOptions options, Passwords passwords,
-    PasswordLogins logins, SecretKeeper secrets)
+    PasswordLogins logins, ReleaseGate releases)
 {
     private static readonly Permission Everything = new(PermissionKind.ReadWrite, [0], [0]);
 
@@ -87,8 +87,7 @@ internal sealed class SecurityCalls(
         var isCorrect =
             await logins.VerifyAsync(user.Name, request.OldPassword, user.PasswordHash, client, token);
         Require(isCorrect, "the old password is wrong");
-        // A member of an earlier release would exit at this entry.
-        if (await secrets.FindEarlierReleaseAsync(token) is { } obstacle)
+        if (await releases.FindObstacleAsync(ReleaseGate.Secrets, token) is { } obstacle)
         {
             throw new EtcdException(
                 StatusCode.FailedPrecondition,

@@ -33,7 +33,7 @@ let picked = null;
 
 /** Whether the value of a key is the reference to a secret. */
 export function isSecret(value) {
-  return /^kv-secret:[0-9a-f]{32}$/.test(value);
+  return /^kv-secret:(?!0{32})[0-9a-f]{32}$/.test(value);
 }
 
 /** The size of a reference says nothing about its secret. */

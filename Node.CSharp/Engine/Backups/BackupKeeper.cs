@@ -71,6 +71,7 @@ internal sealed class BackupKeeper : IDisposable
         node = node with { OnFault = Fail, Host = node.Host with { Clock = replication.Clock } };
         (_node, _store, _leadership, _identity) = (node, replication.Store, replication.Leadership, identity);
         _times = replication.Times;
+        IsEncrypted = destination.Keys.Count > 0;
         _barrier = node.NewBarrier("backup");
         _barrier.Run(identity.Load);
         _confirmed = pins.AddBackup(log, node.Options.Backup.BacklogBytes, _barrier);
@@ -86,6 +87,9 @@ internal sealed class BackupKeeper : IDisposable
         _report = new BackupReport(destination.Address, identity.Backup, "", false, 0, 0, "", [], []);
         _advancedAt = node.Clock.GetTimestamp();
     }
+
+    /// <summary>Only an encrypted backup contains the data keys.</summary>
+    public bool IsEncrypted { get; }
 
     /// <summary>The latest known progress, of this or another member.</summary>
     public BackupReport Report

@@ -1,9 +1,11 @@
 using Kv.Core.Apply;
+using Kv.Node.Diagnostics;
 using Kv.Node.Engine.Integrity;
 using Kv.Node.Engine.Membership;
 using Kv.Node.Engine.Pipeline;
 using Kv.Node.Engine.Quotas;
 using Kv.Node.Engine.Replication;
+using Kv.Node.Storage;
 
 namespace Kv.Node.Engine.EtcdInterop;
 
@@ -25,6 +27,7 @@ internal sealed class EtcdSubsystem
         var mixed = new MixedLeadership(node, _store, leadership, replication.Raft, network, membership.Transfer, quotas);
 
         pipeline.Applier.Applying += _upgrades.OnApplying;
+        pipeline.Applier.Published += ReportStrayReferences;
         node.Timers.Housekeeping.Every(EngineTimers.ShortInterval, () => _upgrades.Check(_store));
         node.Timers.Housekeeping.Every(EngineTimers.CheckInterval, mixed.Check);
         node.Timers.Housekeeping.Every(EngineTimers.CheckInterval, Comparison.Check);
@@ -43,4 +46,19 @@ internal sealed class EtcdSubsystem
         && !EtcdReleases.IsKnown(rules.Release)
         && Array.IndexOf(state.Configuration.Voters, _node.MemberId) < 0
         && Comparison.EqualAt == 0;
+
+    /// <summary>A takeover brings the keys of etcd, but no versions of secrets.</summary>
+    private void ReportStrayReferences(AppliedBatch batch)
+    {
+        if (batch is { Before.Etcd: not null, After.Etcd: null })
+        {
+            _ = _node.RunInBackground(() =>
+            {
+                if (StrayReferences.Describe(_store.State) is { } problem)
+                {
+                    _node.Logger.ReferencesWithoutSecrets(problem);
+                }
+            });
+        }
+    }
 }

@@ -7,6 +7,7 @@ using Kv.Node.Engine.Replication;
 using Kv.Node.Engine.Requests;
 using Kv.Node.Protocol;
 using Kv.Node.Storage;
+using Kv.Node.Storage.Upgrades;
 
 namespace Kv.Node.Engine.Membership;
 
@@ -28,13 +29,16 @@ internal sealed class MembershipSubsystem
         Unanswered = new UnansweredChanges(node, _store, Members, network, calls);
         Keeper = new MembershipKeeper(node, pipeline, replication, network, Transfer, quotas, Unanswered);
         Roster = new RosterKeeper(node, new RosterFile(storage.Disk, node.Options), storage.Roster, _store, raft, pipeline.Log, peers);
-        ChangeSupport = new ChangeSupport(node, _store, leadership, network, calls);
+        var isNew = storage.State.AppliedIndex == 0 && storage.Entries.Length == 0;
+        Releases = new ReleaseGate(node, _store, leadership, network, calls, isNew);
+        var format = new DataFormat(storage.Disk, node.Options);
 
         pipeline.Applier.Published += batch => Members.Update(batch.After);
         node.Timers.Housekeeping.Every(2 * EngineTimers.ShortInterval, () => ExpireProposals(leadership));
         node.Timers.Housekeeping.Every(EngineTimers.CheckInterval, () => Members.NotifyRemoved(_store.State));
         node.Timers.Housekeeping.Every(RosterKeeper.RetryInterval, Roster.Check);
-        node.Timers.Housekeeping.Every(ChangeSupport.CheckInterval, ChangeSupport.Check);
+        node.Timers.Housekeeping.Every(ReleaseGate.CheckInterval, Releases.Check);
+        node.Timers.DiskWork.Every(EngineTimers.DiskInterval, () => format.Follow(_store.State));
     }
 
     public LeadershipTransfer Transfer { get; }
@@ -47,7 +51,7 @@ internal sealed class MembershipSubsystem
 
     public RosterKeeper Roster { get; }
 
-    public ChangeSupport ChangeSupport { get; }
+    public ReleaseGate Releases { get; }
 
     public void Start() => Members.Update(_store.State);
 

@@ -66,7 +66,7 @@ internal static class PeerCatalog
     { Access = PeerAccess.Anyone });
 
     public static readonly PeerRequest<NoQuery, FeatureReport> Features = Add<NoQuery, FeatureReport>(new(
-        HttpMethod.Get, "/members/features", static (_, _, _) => new(new FeatureReport(Changes: true))));
+        HttpMethod.Get, "/members/features", static (engine, _, _) => new(engine.Releases.Report)));
 
     /// <summary>A member that is behind may not know the sender yet, and needs its keys to catch
     /// up.</summary>

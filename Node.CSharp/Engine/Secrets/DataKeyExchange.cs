@@ -11,14 +11,14 @@ using Kv.Node.Storage;
 namespace Kv.Node.Engine.Secrets;
 
 /// <summary>Sends each other member the data keys that it lacks. Keys are only pushed to the addresses of
-/// members, so no request returns one. A response also shows that the member supports secrets.</summary>
+/// members, so no request returns one.</summary>
 internal sealed class DataKeyExchange(
     NodeContext node, ReplicatedStore store, IPeerNetwork network, PeerCalls calls, DataKeyRing ring)
 {
     /// <summary>A member that is down must not hold up a client for longer.</summary>
     private static readonly TimeSpan AttemptTimeout = TimeSpan.FromSeconds(2);
 
-    /// <summary>In a cluster with secrets, a report expires even if the connection lasts.</summary>
+    /// <summary>A report expires even if the connection lasts.</summary>
     private static readonly TimeSpan ReportLifetime = TimeSpan.FromMinutes(1);
 
     private readonly ConcurrentDictionary<ulong, Report> _reports = new();
@@ -27,7 +27,7 @@ internal sealed class DataKeyExchange(
     /// <summary>Called regularly. Contacts the members that have reconnected, or that lack a key.</summary>
     public void Check()
     {
-        if (store.State is not { Etcd: null } state)
+        if (ring.Keys.IsEmpty || store.State is not { Etcd: null } state)
         {
             return;
         }
@@ -51,28 +51,6 @@ internal sealed class DataKeyExchange(
     /// names it.</summary>
     public Task SpreadAsync() => Task.WhenAll(
         OthersIn(store.State).Where(member => network.ConnectedFor(member.Id) is not null).Select(SendAsync));
-
-    /// <summary>Returns why a member may not support secrets; null if all do. A member that is down counts
-    /// with its last report.</summary>
-    public async Task<string?> FindObstacleAsync(StoreState state)
-    {
-        await Task.WhenAll(OthersIn(state).Select(SendAsync));
-        foreach (var member in OthersIn(state))
-        {
-            var name = member.Name.Length > 0 ? member.Name : member.Id.ToString("x");
-            if (!_reports.TryGetValue(member.Id, out var report))
-            {
-                return $"member {name} has not reported its release";
-            }
-
-            if (report.Ids is null)
-            {
-                return $"member {name} runs an earlier release";
-            }
-        }
-
-        return null;
-    }
 
     /// <summary>Stores the keys of another member, and returns the ids of all own keys.</summary>
     /// <returns>Null if the keys could not be stored.</returns>
@@ -119,13 +97,13 @@ internal sealed class DataKeyExchange(
         }
 
         var age = node.Clock.GetElapsedTime(report.At);
-        return age > connected || (age > ReportLifetime && !ring.Keys.IsEmpty) || MissingAt(member).Length > 0;
+        return age > connected || age > ReportLifetime || MissingAt(member).Length > 0;
     }
 
     /// <summary>Returns the keys that a member lacked at its last report.</summary>
     private byte[][] MissingAt(ulong member)
     {
-        if (ring.Keys.IsEmpty || _reports.GetValueOrDefault(member)?.Ids is not { } ids)
+        if (_reports.GetValueOrDefault(member)?.Ids is not { } ids)
         {
             return [];
         }
@@ -150,9 +128,9 @@ internal sealed class DataKeyExchange(
         try
         {
             var reply = await calls.AskAsync(member, PeerCatalog.DataKeys, offer, bounded.Token);
-            if (reply.Outcome is PeerOutcome.Answered or PeerOutcome.Unsupported)
+            if (reply.Value is { } report)
             {
-                _reports[member.Id] = new(reply.Value?.Ids.ToHashSet(), at);
+                _reports[member.Id] = new([.. report.Ids], at);
             }
 
             return reply.Outcome == PeerOutcome.Answered;
@@ -164,9 +142,9 @@ internal sealed class DataKeyExchange(
         }
     }
 
-    /// <param name="Ids">The member's keys; null if it does not support secrets.</param>
+    /// <param name="Ids">The member's keys.</param>
     /// <param name="At">When the request was sent.</param>
-    private sealed record Report(HashSet<ulong>? Ids, long At);
+    private sealed record Report(HashSet<ulong> Ids, long At);
 }
 
 /// <summary>Data keys for a member to store.</summary>

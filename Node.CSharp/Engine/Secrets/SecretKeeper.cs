@@ -16,8 +16,8 @@ namespace Kv.Node.Engine.Secrets;
 /// key. If several do, all of their keys stay valid, and the last one in the log encrypts new versions.
 /// Methods throw <see cref="EtcdException"/>.</summary>
 internal sealed class SecretKeeper(
-    NodeContext node, ReplicatedStore store, ChangeSupport changes, DataKeyExchange exchange,
-    DataKeyRing ring)
+    NodeContext node, ReplicatedStore store, ReleaseGate releases, DataKeyExchange exchange,
+    DataKeyRing ring, DataKeyMonitor monitor)
 {
     /// <summary>An attempt fails only if the data key is replaced at the same moment.</summary>
     private const int AttemptsMax = 5;
@@ -37,6 +37,11 @@ internal sealed class SecretKeeper(
     public async Task<Guid[]> AddAsync(
         ReadOnlyMemory<byte>[] keys, SecretContent[] contents, Caller caller, CallToken token)
     {
+        if (!monitor.IsFileIntact)
+        {
+            throw SecretErrors.DataKeyNotStored;
+        }
+
         for (var attempt = 1; ; attempt++)
         {
             var dataKey = await RequireDataKeyAsync(token);
@@ -52,54 +57,25 @@ internal sealed class SecretKeeper(
         }
     }
 
-    /// <summary>Encrypts all versions with a new data key. No key or revision changes.</summary>
-    public async Task<(ulong DataKey, int Versions)> ReplaceDataKeyAsync(CallToken token)
+    /// <summary>Encrypts all versions with a new data key, or with the key of a replacement that has not
+    /// finished. No key or revision changes.</summary>
+    public async Task<DataKeyReplacement> ReplaceDataKeyAsync(CallToken token)
     {
-        RequireKeysFor(await store.ReadAsync(token));
-        var dataKey = await CreateDataKeyAsync(token);
-
-        // The store now refuses versions with an earlier key, so this state has all of those.
-        var outdated = store.State.Secrets.Versions.Where(one => one.DataKey != 0 && one.DataKey != dataKey);
-        List<SecretVersion> batch = [];
-        var (bytes, count) = (0L, 0);
-        foreach (var version in outdated)
+        var (dataKey, isContinued) = await ChooseReplacementAsync(token);
+        // The store now refuses versions with an earlier key, so this list has all of those. It has only ids,
+        // because a version or a state would keep the replaced bytes in memory.
+        var outdated = new Queue<Guid>(ListOutdated(dataKey));
+        var count = 0;
+        while (outdated.Count > 0)
         {
-            if (bytes + SizeOf(version) > node.Options.MaxRequestBytes)
-            {
-                await ProposeBatchAsync();
-            }
-
-            batch.Add(Cipher.EncryptAgain(version, dataKey));
-            bytes += SizeOf(version);
+            count += await EncryptBatchAsync(outdated, dataKey, token);
         }
 
-        await ProposeBatchAsync();
-        return (dataKey, count);
-
-        async Task ProposeBatchAsync()
-        {
-            if (batch.Count > 0)
-            {
-                await ProposeOwnAsync(SecretChange.NewEncrypt([.. batch]), token);
-            }
-
-            (bytes, count) = (0, count + batch.Count);
-            batch.Clear();
-        }
+        return new(dataKey, count, isContinued);
     }
 
-    /// <summary>Fails if this member cannot decrypt all secrets of a state.</summary>
-    public void RequireKeysFor(StoreState state)
-    {
-        if (ring.MissingFor(state) is [var missing, ..])
-        {
-            throw SecretErrors.DataKeyMissing(DataKeyText.NameOf(missing));
-        }
-    }
-
-    private static long SizeOf(SecretVersion version) => VersionBytes + version.Cipher.Length;
-
-    private async ValueTask<ulong> RequireDataKeyAsync(CallToken token)
+    /// <summary>Returns the key for new versions, and creates it if there is none.</summary>
+    public async ValueTask<ulong> RequireDataKeyAsync(CallToken token)
     {
         if (store.State.Secrets.DataKey is not 0 and var known)
         {
@@ -118,11 +94,74 @@ internal sealed class SecretKeeper(
         }
     }
 
+    /// <summary>Fails if this member cannot decrypt all secrets of a state.</summary>
+    public void RequireKeysFor(StoreState state)
+    {
+        if (ring.MissingFor(state) is [var missing, ..])
+        {
+            throw SecretErrors.DataKeyMissing(DataKeyText.NameOf(missing));
+        }
+    }
+
+    private static long SizeOf(SecretVersion version) => VersionBytes + version.Cipher.Length;
+
+    private static bool IsOutdated(SecretVersion version, ulong dataKey) =>
+        version.DataKey != 0 && version.DataKey != dataKey;
+
+    private async Task<(ulong DataKey, bool IsContinued)> ChooseReplacementAsync(CallToken token)
+    {
+        var state = await store.ReadAsync(token);
+        RequireKeysFor(state);
+        if (state.Secrets is { DataKey: not 0, OutdatedCount: > 0 } unfinished)
+        {
+            return (unfinished.DataKey, true);
+        }
+
+        return (await CreateDataKeyAsync(token), false);
+    }
+
+    private IEnumerable<Guid> ListOutdated(ulong dataKey) =>
+        store.State.Secrets.Versions.Where(one => IsOutdated(one, dataKey)).Select(one => one.Id);
+
+    /// <summary>Takes the ids for one log entry from the queue, and returns the number of versions that it
+    /// has encrypted.</summary>
+    private async Task<int> EncryptBatchAsync(Queue<Guid> outdated, ulong dataKey, CallToken token)
+    {
+        List<SecretVersion> batch = [];
+        var bytes = 0L;
+        while (outdated.TryPeek(out var id))
+        {
+            if (store.State.Secrets.Find(id) is { } version && IsOutdated(version, dataKey))
+            {
+                bytes += SizeOf(version);
+                if (batch.Count > 0 && bytes > node.Options.MaxRequestBytes)
+                {
+                    break;
+                }
+
+                batch.Add(Cipher.EncryptAgain(version, dataKey));
+            }
+
+            outdated.Dequeue();
+        }
+
+        if (batch.Count > 0)
+        {
+            await ProposeOwnAsync(SecretChange.NewEncrypt([.. batch]), token);
+        }
+
+        return batch.Count;
+    }
+
     /// <summary>No member stores the entry before it has the key (<see cref="DataKeyGate"/>). So the key is
     /// as durable as the log, whichever members it reaches here.</summary>
     private async Task<ulong> CreateDataKeyAsync(CallToken token)
     {
-        await RequireSupportAsync(token);
+        if (await releases.FindObstacleAsync(ReleaseGate.Secrets, token) is { } obstacle)
+        {
+            throw SecretErrors.NotEnabled(obstacle);
+        }
+
         if (ring.Keys.Count >= DataKeyRing.KeysMax)
         {
             throw SecretErrors.TooManyDataKeys(DataKeyRing.KeysMax);
@@ -142,33 +181,10 @@ internal sealed class SecretKeeper(
         return id;
     }
 
-    /// <summary>Returns why a member may run a release without secrets, which is one before 0.8.0; null if
-    /// none does.</summary>
-    public async Task<string?> FindEarlierReleaseAsync(CallToken token) => store.State.Secrets.IsEnabled
-        ? null
-        : await changes.TryRequireAsync(token) ?? await exchange.FindObstacleAsync(store.State);
-
-    /// <summary>A member of an earlier release would exit at the first entry with a secret.</summary>
-    private async Task RequireSupportAsync(CallToken token)
-    {
-        var state = store.State;
-        if (state.Secrets.IsEnabled)
-        {
-            return;
-        }
-
-        if (await FindEarlierReleaseAsync(token) is { } obstacle)
-        {
-            throw SecretErrors.NotEnabled(obstacle);
-        }
-
-        var current = await store.ReadAsync(token);
-        if (!current.Members.All(now => state.Members.Any(asked => asked.Id == now.Id)))
-        {
-            throw SecretErrors.NotEnabled("a member has just been added");
-        }
-    }
-
     private async Task ProposeOwnAsync(SecretChange change, CallToken token) =>
         StoreErrors.ThrowIfAny((await store.ProposeOwnAsync(Command.NewSecret(change), token)).Error);
 }
+
+/// <param name="Versions">The number of versions that were encrypted again.</param>
+/// <param name="IsContinued">True if an earlier, unfinished replacement has created the key.</param>
+internal readonly record struct DataKeyReplacement(ulong DataKey, int Versions, bool IsContinued);

@@ -1,3 +1,4 @@
+using Kv.Node.Engine.Integrity;
 using Kv.Node.Engine.Membership;
 using Kv.Node.Engine.Replication;
 using Kv.Node.Storage;
@@ -7,18 +8,25 @@ namespace Kv.Node.Engine.Secrets;
 /// <summary>Encrypts secrets, and keeps the data keys of the members equal.</summary>
 internal sealed class SecretSubsystem
 {
+    private const string UnfinishedReplacement =
+        "A replacement of the data key has not finished, and a saved file with the data keys is outdated. If "
+        + "the replacement is no longer running, start it again. Then save the data keys.";
+
     public SecretSubsystem(
         NodeContext node, DataKeyRing ring, IPeerNetwork network, ReplicationSubsystem replication,
-        ChangeSupport changes)
+        ReleaseGate releases, HealthMonitor health)
     {
         var store = replication.Store;
         var exchange = new DataKeyExchange(node, store, network, replication.Calls, ring);
-        Keeper = new SecretKeeper(node, store, changes, exchange, ring);
+        Monitor = new DataKeyMonitor(node, store, ring);
+        Keeper = new SecretKeeper(node, store, releases, exchange, ring, Monitor);
         node.Timers.Housekeeping.Every(EngineTimers.CheckInterval, exchange.Check);
-        node.Warnings.Add(() => ring.MissingFor(store.State).Select(id =>
-            $"This member lacks the data key {DataKeyText.NameOf(id)}, so it cannot serve all secrets. If no "
-            + $"other member has that key, stop this member, and copy your saved data keys to {ring.Path}."));
+        node.Timers.DiskWork.Every(DataKeyMonitor.CheckInterval, Monitor.Check);
+        node.Warnings.Add(() => store.State.Secrets.OutdatedCount > 0 ? [UnfinishedReplacement] : []);
+        health.AddSource(Monitor.FindProblem);
     }
 
     public SecretKeeper Keeper { get; }
+
+    public DataKeyMonitor Monitor { get; }
 }

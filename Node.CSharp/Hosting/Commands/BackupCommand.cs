@@ -122,11 +122,10 @@ internal static class BackupCommand
 
         using var restored = await source.ReadAsync(Path.GetTempPath(), BackupSource.Warn);
         var state = restored.State;
-        var missing = RestoreKeys.Missing(state, restored.DataKeys);
-        if (missing.Length > 0 && !isJson)
+        var missing = MissingDataKeys.Of(state, restored.DataKeys);
+        if (!isJson)
         {
-            var names = RestoreKeys.Names(missing);
-            BackupSource.Warn(DataKeyFile.Notice("the backup", names, DataKeyFile.CtlCommand));
+            WarnOfKeyFile(missing.Required);
         }
 
         var inventory = await StateInventory.OfAsync(state, ValueReader.Local, CancellationToken.None);
@@ -159,7 +158,10 @@ internal static class BackupCommand
         using var store = source.OpenStore();
         var archive = await BackupArchive.OpenAsync(store, CancellationToken.None);
         var isWhole = true;
-        await foreach (var damage in BackupVerification.RunAsync(archive, Path.GetTempPath(), CancellationToken.None))
+        SortedSet<ulong> keysElsewhere = [];
+        var findings =
+            BackupVerification.RunAsync(archive, Path.GetTempPath(), CancellationToken.None, keysElsewhere);
+        await foreach (var damage in findings)
         {
             isWhole = false;
             System.Console.Out.WriteLine($"damaged: {damage}");
@@ -175,7 +177,17 @@ internal static class BackupCommand
             System.Console.Out.WriteLine($"ok: the log and all snapshots ({archive.Snapshots.Count}) match the hashes of the cluster");
         }
 
+        WarnOfKeyFile(keysElsewhere);
         return isWhole ? 0 : 1;
+    }
+
+    private static void WarnOfKeyFile(IReadOnlyCollection<ulong> dataKeys)
+    {
+        if (dataKeys.Count > 0)
+        {
+            var names = DataKeyText.NamesOf(dataKeys);
+            BackupSource.Warn(DataKeyFile.Notice("the backup", names, DataKeyFile.CtlCommand));
+        }
     }
 
     private static async Task<int> PrintKeysAsync(string[] arguments)

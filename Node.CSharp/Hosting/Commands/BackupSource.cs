@@ -150,9 +150,9 @@ internal sealed class BackupSource
         }
 
         System.Console.Out.WriteLine($"wrote {File}: {restored.PointAs(state.Revision)}");
-        if (RestoreKeys.Missing(state, []) is [_, ..] needed)
+        if (MissingDataKeys.Of(state, []).Required is [_, ..] needed)
         {
-            Warn(DataKeyFile.Notice(File, RestoreKeys.Names(needed), DataKeyFile.CtlCommand));
+            Warn(DataKeyFile.Notice(File, DataKeyText.NamesOf(needed), DataKeyFile.CtlCommand));
         }
     }
 

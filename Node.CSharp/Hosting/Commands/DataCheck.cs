@@ -74,7 +74,7 @@ internal sealed class DataCheck(NodeOptions options, CheckReport report)
             if (state is not null)
             {
                 var inventory = await StateInventory.OfAsync(state, ValueReader.Local, token);
-                var missing = RestoreKeys.Missing(state, DataKeyFiles.ReadOwn(options));
+                var missing = MissingDataKeys.Of(state, DataKeyFiles.ReadOwn(options));
                 report.Inventory = inventory.Lacking(missing);
             }
         }

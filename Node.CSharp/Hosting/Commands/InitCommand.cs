@@ -136,7 +136,7 @@ internal sealed class InitCommand
         var source = _backup.ToSource(_snapshot, _bump) with
         {
             AllowsOpen = _allowsOpen,
-            DataKeys = [.. keys.Known],
+            DataKeys = [.. keys.Given],
             WithoutSecrets = keys.AllowsLoss,
         };
         var tls = TlsSource.OfPeers((_options with { PeerTls = _tls }).WithClusterKey(), NullLogger.Instance);

@@ -102,7 +102,7 @@ internal sealed class RestoreCommand
 
             var restored = await Task.Run(() => BackupSource.Of(source, options.Backup.KeyFile).ReadAsync(options.DataDir, command.Warn));
             held = restored;
-            keys = keys.With(restored.DataKeys);
+            keys = keys with { InSource = restored.DataKeys };
             return Origin(command.Bumped(restored.State, cluster.ClusterId, cluster.Members), NameOf(shown, restored));
         }
         catch (Exception error) when (StartFailure.Explain(error) is { } reason)
@@ -283,7 +283,7 @@ internal sealed class RestoreCommand
         var clusterId = ClusterIdentity.ClusterIdOf([asked.ClusterId, restored.State.ClusterId, restored.State.AppliedIndex, .. content]);
         var cluster = asked with { ClusterId = clusterId };
         var state = Bumped(restored.State, clusterId, cluster.Members);
-        var keyed = keys.With(restored.DataKeys).Unlock(state, options.DataDir, Warn);
+        var keyed = (keys with { InSource = restored.DataKeys }).Unlock(state, options.DataDir, Warn);
         var source = NameOf(UrlCredentials.Hide(_backup.From), restored);
         Write(new PhysicalDisk(), options, cluster, keyed, source);
     }

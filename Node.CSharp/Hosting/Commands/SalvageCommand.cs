@@ -100,7 +100,8 @@ internal sealed class SalvageCommand
         }
 
         var clusterId = BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong)));
-        var keyed = _dataKeys.Read().With(DataKeyFiles.ReadOwn(_options)).Unlock(
+        var keys = _dataKeys.Read() with { InSource = DataKeyFiles.ReadOwn(_options) };
+        var keyed = keys.Unlock(
             salvaged.State.InNewCluster(clusterId, [own], skipped), _options.DataDir, BackupSource.Warn);
         var state = keyed.State;
         DataKeyFiles.Store(_disk, _options, state, keyed.Keys);
@@ -119,15 +120,13 @@ internal sealed class SalvageCommand
 
     private static void ReportLosses(SalvagedValues values)
     {
-        values.LostKeys.ForEach(key => System.Console.Out.WriteLine($"Lost key: {Quote(key)}"));
+        values.LostKeys.ForEach(key => System.Console.Out.WriteLine($"Lost key: {KeyNames.Quote(key)}"));
         values.Guesses.ForEach(guess => System.Console.Out.WriteLine(
-            $"Uncertain: a transaction after revision {guess.Revision} compared a lost value of {Quote(guess.Key)}; check the writes since then."));
+            $"Uncertain: a transaction after revision {guess.Revision} compared a lost value of "
+            + $"{KeyNames.Quote(guess.Key)}; check the writes since then."));
     }
 
     /// <summary>Keys can contain any bytes, including control sequences for the terminal.</summary>
-    private static string Quote(ReadOnlyMemory<byte> key) =>
-        $"\"{string.Concat(Encoding.Latin1.GetString(key.Span).Select(c => c is < ' ' or > '~' or '"' or '\\' ? $"\\x{(int)c:x2}" : $"{c}"))}\"";
-
     private string DescribeLoss(SalvagedMember salvaged, StoreState state)
     {
         var (saved, lostKeys) = (salvaged.Values.Revision, salvaged.Values.LostKeys.Count);

@@ -7,13 +7,17 @@ internal static class BackupVerification
 {
     /// <summary>Returns a description of each damage with the affected times.</summary>
     /// <param name="target">See <see cref="RestoredState.LoadAsync"/>.</param>
+    /// <param name="keysElsewhere">Receives the data keys that a restore of the unencrypted parts
+    /// requires.</param>
     /// <exception cref="IOException">The backup has no snapshot or cannot be read.</exception>
-    public static async IAsyncEnumerable<string> RunAsync(BackupArchive archive, string? target, [EnumeratorCancellation] CancellationToken token)
+    public static async IAsyncEnumerable<string> RunAsync(
+        BackupArchive archive, string? target, [EnumeratorCancellation] CancellationToken token,
+        ISet<ulong>? keysElsewhere = null)
     {
         using var downloads = archive.Verified = new DownloadCache(target);
         archive.Marked.Clear();
         HashSet<ulong> dataKeys = [];
-        await foreach (var (message, remains) in FindAsync(archive, target, dataKeys, token))
+        await foreach (var (message, remains) in FindAsync(archive, target, dataKeys, keysElsewhere, token))
         {
             // The cluster prunes and uploads while this runs.
             if (remains(await BackupArchive.OpenAsync(archive.Store, token)))
@@ -46,7 +50,7 @@ internal static class BackupVerification
 
     /// <param name="dataKeys">Receives the data keys that the encrypted states need.</param>
     private static async IAsyncEnumerable<Finding> FindAsync(
-        BackupArchive archive, string? target, HashSet<ulong> dataKeys,
+        BackupArchive archive, string? target, HashSet<ulong> dataKeys, ISet<ulong>? keysElsewhere,
         [EnumeratorCancellation] CancellationToken token)
     {
         var timeline = await BackupTimeline.OfAsync(archive, token);
@@ -113,9 +117,19 @@ internal static class BackupVerification
 
         void NoteDataKeys(string? backupKey)
         {
-            if (state is not null && backupKey is not (null or BackupNames.NoKey))
+            if (state is null)
             {
-                dataKeys.UnionWith(state.State.Secrets.NeededKeys);
+                return;
+            }
+
+            var needed = state.State.Secrets.NeededKeys;
+            if (backupKey is not (null or BackupNames.NoKey))
+            {
+                dataKeys.UnionWith(needed);
+            }
+            else if (keysElsewhere?.IsSupersetOf(needed) == false)
+            {
+                keysElsewhere.UnionWith(MissingDataKeys.Of(state.State, []).Required);
             }
         }
     }

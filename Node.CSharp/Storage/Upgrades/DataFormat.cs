@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text;
 using Kv.Core;
+using Kv.Core.Apply;
 using Kv.Node.Options;
 using Kv.Node.Platform;
 
@@ -13,9 +14,15 @@ internal sealed class DataFormat(IDisk disk, NodeOptions options)
     /// <summary>docs/compatibility.md has the table of formats.</summary>
     public const int Current = 6;
 
-    /// <summary>A directory gets this format with its first data key, so that a cluster without secrets can
-    /// still return to the previous release.</summary>
+    /// <summary>A directory gets this format with its first data key.</summary>
     public const int WithSecrets = 7;
+
+    /// <summary>A directory gets this format once all members have been upgraded. Until then, a member can
+    /// return to the previous release.</summary>
+    public const int WithReleases = 8;
+
+    /// <summary>The format is raised for data keys and for releases, on different threads.</summary>
+    private static readonly Lock Raising = new();
 
     /// <summary>The steps in their order, each with the first format that no longer needs it. A step must be
     /// safe to repeat, because a crash can interrupt the upgrade, and formats 1 to 5 have no
@@ -26,16 +33,17 @@ internal sealed class DataFormat(IDisk disk, NodeOptions options)
     ];
 
     private readonly MarkerFile _file = new(disk, DataDirectory.Format(options));
+    private bool _hasReleases;
 
     /// <exception cref="DataDirectoryException">A later release has written to the directory.</exception>
     public void RequireSupported()
     {
         var format = Read();
-        if (format > WithSecrets)
+        if (format > WithReleases)
         {
             throw new DataDirectoryException(
                 $"{options.DataDir} has format {format}, but this release reads only formats up to "
-                + $"{WithSecrets}: use a later kvnode, or restore a snapshot into a new --data-dir");
+                + $"{WithReleases}: use a later kvnode, or restore a snapshot into a new --data-dir");
         }
     }
 
@@ -65,8 +73,34 @@ internal sealed class DataFormat(IDisk disk, NodeOptions options)
         }
     }
 
-    /// <summary>Keeps releases without secrets from opening the directory.</summary>
-    public void NoteSecrets() => _file.Write(Encode(WithSecrets));
+    /// <summary>Keeps the releases before a format from opening the directory.</summary>
+    public void RaiseTo(int format)
+    {
+        lock (Raising)
+        {
+            if (Read() < format)
+            {
+                _file.Write(Encode(format));
+            }
+        }
+    }
+
+    /// <summary>Raises the format for a state. Called regularly, and uses the disk only once.</summary>
+    public void Follow(StoreState state)
+    {
+        try
+        {
+            if (state.HasReleases && !_hasReleases)
+            {
+                RaiseTo(WithReleases);
+                _hasReleases = true;
+            }
+        }
+        catch (DiskFailureException)
+        {
+            // The engine reports a failing disk, and the next call tries again.
+        }
+    }
 
     /// <summary>Returns the file's content: the number and its checksum.</summary>
     public static string Encode(int format)

@@ -103,5 +103,7 @@ internal sealed class BackupStatus
 
     public int Damaged { get; set; }
 
+    public bool? NeedsDataKeyFile { get; set; }
+
     public string Problem { get; set; } = string.Empty;
 }

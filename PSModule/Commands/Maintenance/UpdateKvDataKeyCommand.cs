@@ -22,6 +22,11 @@ public sealed class UpdateKvDataKeyCommand : KvClusterCommandBase
             GivenTimeout ?? SecretClient.ReplacementTimeout);
         WriteVerbose(FormattableString.Invariant(
             $"The data key {reply.DataKey} now encrypts all versions of secrets ({reply.Versions})."));
+        if (reply.IsContinued)
+        {
+            WriteWarning(DataKeyFile.Continued);
+        }
+
         WriteWarning(DataKeyFile.Outdated("Save-KvDataKey"));
     }
 }

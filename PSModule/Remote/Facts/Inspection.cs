@@ -105,7 +105,7 @@ internal sealed class Inspection(Fleet fleet)
     private ClusterFacts WithDataKeys(ClusterFacts facts)
     {
         var sources = facts.Machines.Select(m => m.Data).Append(facts.Source?.Data);
-        if (sources.All(data => data?.Inventory?.MissingDataKeys is null))
+        if (!sources.Any(data => RecoveryKeys.AreNeededFor(data?.Inventory)))
         {
             return facts;
         }

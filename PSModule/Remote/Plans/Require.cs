@@ -18,7 +18,7 @@ internal static class Require
     private const int ProgramCopies = 4;
 
     /// <summary>The previous release. A cluster upgrades only from there.</summary>
-    public static readonly Version OldestRelease = new(0, 7, 0);
+    public static readonly Version OldestRelease = new(0, 8, 0);
 
     public static string Names<T>(this IEnumerable<T> items) => string.Join(", ", items);
 

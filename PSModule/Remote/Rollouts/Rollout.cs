@@ -181,13 +181,8 @@ internal sealed class Rollout(Fleet fleet)
     {
         var founder = step.Founder;
         _console.Begin($"Restoring on {founder}");
-        List<string> flags = [.. step.Flags, $"--bump-revision={step.Bump}"];
-        if (fleet[founder].Facts.Version >= new Version(0, 7, 0))
-        {
-            // The plan has already asked before it restores data without authentication.
-            flags.Add("--allow-open");
-        }
-
+        // The plan has already asked before it restores data without authentication.
+        List<string> flags = [.. step.Flags, $"--bump-revision={step.Bump}", "--allow-open"];
         fleet.On(
             [founder],
             m => m.BeginInitAsync([founder.Address], fleet.Timeout, string.Empty, [.. flags], step.Keys));

@@ -27,6 +27,15 @@ public sealed class SecretTests(SharedServer server)
     }
 
     [Fact]
+    public async Task A_reference_of_only_zeros_is_a_plain_value_as_on_the_server()
+    {
+        var zeros = "kv-secret:" + new string('0', 32);
+        await _kv.PutAsync("secret/zeros", zeros);
+
+        Assert.Equal(zeros, (await _kv.GetAsync("secret/zeros"))!.Value.ToString());
+    }
+
+    [Fact]
     public async Task A_secret_is_neither_read_nor_written_like_a_plain_key()
     {
         await _kv.PutSecretAsync("secret/kept", "marked");

@@ -23,9 +23,8 @@ Describe 'The data keys' -Tag Extended {
         'keyed', 'copied' | ForEach-Object { Remove-SpecCluster $_ }
     }
 
-    It 'cannot be saved before the first secret' {
-        { Save-KvDataKey $file -Connection $connection } | Should -Throw '*no data key yet*'
-        $file | Should -Not -Exist
+    It 'can be saved before the first secret' {
+        Save-KvDataKey $file -Connection $connection | Get-Content | Should -HaveCount 2
     }
 
     It 'replace an earlier copy of themselves, but no other file' {

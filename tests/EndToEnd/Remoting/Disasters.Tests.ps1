@@ -153,7 +153,7 @@ Describe 'A cluster with a bucket' {
 
 Describe 'A cluster of the previous release' {
     It 'is backed up, repaired and restored without an upgrade' {
-        $release, $name, $previous = '0.7.0', 'old', "$repository/artifacts/previous/0.7.0"
+        $release, $name, $previous = '0.8.0', 'old', "$repository/artifacts/previous/0.8.0"
         Get-PSSession | Remove-PSSession
         New-Machine a b
         'a', 'b' | ForEach-Object { cp -rT "$previous/kvnode" "$env:MACHINES/$_/local/bin/kvnode.d" }

@@ -1,9 +1,9 @@
-# Operates a cluster of Kv 0.7.0 with cmdlets only, while a client writes and holds a lock. Each spec continues where the previous one ended.
+# Operates a cluster of Kv 0.8.0 with cmdlets only, while a client writes and holds a lock. Each spec continues where the previous one ended.
 
 BeforeAll {
     . "$PSScriptRoot/common.ps1"
     $ConfirmPreference = 'None'
-    $previous, $version = "$repository/artifacts/previous/0.7.0", "$((Get-Module Kv).Version)"
+    $previous, $version = "$repository/artifacts/previous/0.8.0", "$((Get-Module Kv).Version)"
     $root | Export-Clixml "$TestDrive/root.xml"
     $load = [hashtable]::Synchronized(@{ Written = [Collections.Concurrent.ConcurrentQueue[int]]::new() })
     $sudo = @{ SudoPassword = ConvertTo-SecureString secret -AsPlainText }
@@ -64,10 +64,10 @@ AfterAll {
 }
 
 Describe 'A cluster that runs for years' {
-    It 'is installed by Kv 0.7.0, and found by name in a new shell' {
+    It 'is installed by Kv 0.8.0, and found by name in a new shell' {
         'a', 'b', 'c' | ForEach-Object { cp -rT "$previous/kvnode" "$env:MACHINES/$_/local/bin/kvnode.d" }
         Invoke-NewShell '$null = New-PSSession -HostName a, b, c | Install-KvCluster years -Credential $root' "$previous/Kv"
-        Invoke-NewShell '(Connect-KvCluster years -Credential $root -WaitSec 120 | Get-KvMember).KvVersion' | Should -Be 0.7.0, 0.7.0, 0.7.0
+        Invoke-NewShell '(Connect-KvCluster years -Credential $root -WaitSec 120 | Get-KvMember).KvVersion' | Should -Be 0.8.0, 0.8.0, 0.8.0
         $null = New-PSSession -HostName a, b, c
         $connection = Connect-KvCluster years -Credential $root
         Set-KvKey greeting hello
@@ -90,9 +90,9 @@ Describe 'A cluster that runs for years' {
         Get-Failure KvNodeExited { Update-KvCluster years (Get-Machine b) -Setting @{ 'listen-metrics-urls' = 'http://0.0.0.0:22' } 6>&1 | ForEach-Object { $lines.Add($_) } } |
             Should -BeLike 'b: the node has exited. It was rolled back, and it is ready again.*cannot listen on *: Permission denied*Updated: none*'
         $lines | Should -HaveCount 2
-        $lines[0] | Should -Be "b: Kv 0.7.0 -> $version; listen-metrics-urls (default) -> http://0.0.0.0:22"
+        $lines[0] | Should -Be "b: Kv 0.8.0 -> $version; listen-metrics-urls (default) -> http://0.0.0.0:22"
         $lines[1] | Should -BeLike 'b: the snapshot from before the update is /var/lib/kvnode/data/update-snapshots/*.db.'
-        (Get-KvMember b).KvVersion | Should -Be 0.7.0
+        (Get-KvMember b).KvVersion | Should -Be 0.8.0
     }
 
     It 'is upgraded, although the update is killed at each step' {

@@ -4,6 +4,7 @@ using Kv.Core.Auth;
 using Kv.Core.Changes;
 using Kv.Core.Mvcc;
 using Kv.Core.V2;
+using Microsoft.FSharp.Collections;
 
 namespace Kv.Node.Doubles;
 
@@ -26,6 +27,7 @@ internal static class SampleCommands
         yield return Command.NewDeleteRange(new DeleteRequest(Bytes("a"), default) { PreviousWanted = true });
         yield return Command.NewTxn(Transaction());
         yield return Command.EnableChanges;
+        yield return Command.NewMemberReleases(MapModule.Empty<ulong, Version>().Add(1, new(0, 9, 0)));
         yield return Command.NewChange(Change());
         yield return Command.NewLeaseCheckpoint([7, -9], [31, 77]);
         yield return Command.NewLeaseExpire([11, 12]);

@@ -34,7 +34,7 @@ internal sealed record Part(
         new("shells", 15, "the module's specs in PowerShell 7.2 and 7.4", "pwsh72 pwsh74"),
         new("remoting", 45, "clusters that the module installs over SSH",
             "conda etcd compiler system machines previous"),
-        new("releases", 12, "scripts and locks of 0.7.0, and a rolling upgrade", "previous", "Tier=releases"),
+        new("releases", 12, "scripts and locks of 0.8.0, and a rolling upgrade", "previous", "Tier=releases"),
         new("chart", 20, "the image and the Helm chart in real pods, and logins of pods",
             "compiler image kubernetes old-chart", "Tier=chart"),
         new("packages", 15, "the release for this machine", "etcd system release signing", "Tier=packages"),

@@ -138,7 +138,7 @@ internal static class Given
             Settings = SettingsText.OfCluster("prod"),
             Data = new() { ClusterId = trait == "other" ? "2" : "0", Revision = 5 * Revision },
         },
-        "older" => m.HasService ? m with { Version = new(0, 7, 0), Package = "0.7.0" } : m,
+        "older" => m.HasService ? m with { Version = new(0, 8, 0), Package = "0.8.0" } : m,
         "newer" => m.HasService ? m with { Version = new(0, 9, 0), Package = "0.9.0" } : m,
         "full" => m with { DataSpace = 0, ProgramSpace = 0 },
         "unmounted" => m with { CanBackUp = Answer.No },

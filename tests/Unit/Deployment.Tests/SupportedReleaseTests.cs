@@ -8,8 +8,8 @@ public sealed class SupportedReleaseTests
         var facts = Given.Cluster("ready+older ready new");
         Require.SupportedRelease(facts);
 
-        facts.Machines[1] = facts.Machines[1] with { Version = new(0, 6, 0) };
+        facts.Machines[1] = facts.Machines[1] with { Version = new(0, 7, 0) };
         var refusal = Assert.Throws<RefusalException>(() => Require.SupportedRelease(facts));
-        Assert.Matches("^b: it has Kv 0.6.0.*Upgrade to 0.7.0 first.*$", refusal.Message);
+        Assert.Matches("^b: it has Kv 0.7.0.*Upgrade to 0.8.0 first.*$", refusal.Message);
     }
 }

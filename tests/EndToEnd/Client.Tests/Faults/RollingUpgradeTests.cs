@@ -2,18 +2,18 @@ using RawClient = Harness.Client;
 
 namespace Kv.Client.Tests.Faults;
 
-/// <summary>Upgrades a cluster of release 0.7.0 member by member, while clients write.</summary>
+/// <summary>Upgrades a cluster of release 0.8.0 member by member, while clients write.</summary>
 [Trait("Tier", "releases")]
 [Trait("Needs", "linux")]
 public sealed class RollingUpgradeTests
 {
     private static readonly string Previous =
-        Path.Combine(DocsPage.Repository, "artifacts/previous/0.7.0/kvnode/kvnode");
+        Path.Combine(DocsPage.Repository, "artifacts/previous/0.8.0/kvnode/kvnode");
 
     private static readonly string Key = ChangeClient.KeyOf("app/", 0);
 
     [Fact]
-    public async Task Members_of_both_releases_apply_the_same_changes_and_each_member_can_go_back()
+    public async Task Members_of_both_releases_apply_the_same_changes_and_can_go_back_until_the_last_upgrade()
     {
         using var cluster = TestCluster.Plan(
             3, "--election-timeout=3000", "--snapshot-count=200", "--snapshot-catchup-entries=20");
@@ -28,12 +28,19 @@ public sealed class RollingUpgradeTests
             await ApplyAsync(first, "at a new member");
             await ApplyAsync(third, "at an old member");
             await RestartAsync(second, program: null, writer);
+            await RestartAsync(second, Previous, writer);
+            await ApplyAsync(second, "downgraded");
+            await RestartAsync(second, program: null, writer);
             await RestartAsync(third, program: null, writer);
             await ApplyAsync(second, "upgraded");
 
-            // Both releases have the same format, so a member can go back even after the last upgrade.
-            await RestartAsync(second, Previous, writer);
-            await ApplyAsync(second, "downgraded");
+            var format = Path.Combine(second.DataDirectory, "member/format");
+            await Eventually.Holds(() => File.ReadAllText(format)[0] == '8', "the releases are recorded");
+            second.Kill();
+            second.Program = Previous;
+            Assert.Equal(1, await second.Start().WhenExitedAsync());
+            Assert.Contains("use a later kvnode", second.Process!.Log);
+            await RestartAsync(second, program: null, writer);
             await writer.WaitForMoreAsync(300);
         }
 
@@ -42,9 +49,15 @@ public sealed class RollingUpgradeTests
         foreach (var node in cluster.Nodes)
         {
             using var changes = new ChangeClient(node.ClientUrl);
-            Assert.Equal(
-                ["downgraded", "upgraded", "at an old member", "at a new member", "before"],
-                (await changes.ListAsync(Key)).Select(listed => listed.Comment));
+            string[] comments = ["upgraded", "downgraded", "at an old member", "at a new member", "before"];
+            Assert.Equal(comments, (await changes.ListAsync(Key)).Select(listed => listed.Comment));
+            foreach (var comment in comments)
+            {
+                var text = await KvCtl.RunAsync(
+                    $"--endpoints={node.ClientUrl}", "secret", "get", $"secret/{comment}");
+                Assert.Equal(comment, text.Trim());
+            }
+
             Assert.Equal(5, (await changes.ListAsync("piped/3")).Length);
             using var member = new RawClient(node.ClientUrl);
             Assert.Empty(await member.FindLostAsync(writer.Acknowledged));
@@ -55,7 +68,7 @@ public sealed class RollingUpgradeTests
     }
 
     /// <summary>Applies a change that is too large for a transaction, and runs a command of the new module
-    /// that takes several revisions.</summary>
+    /// that takes several revisions. Also writes a secret.</summary>
     private static async Task ApplyAsync(Server node, string comment)
     {
         using var client = new ChangeClient(node.ClientUrl);
@@ -63,6 +76,7 @@ public sealed class RollingUpgradeTests
         await Command.RunAsync("dotnet", Pwsh.Arguments($$"""
             $null = Connect-KvCluster {{node.ClientUrl}}
             1..3 | Set-KvKey -Key { "piped/$_" } -Batch 1 -Comment '{{comment}}'
+            Set-KvKey 'secret/{{comment}}' '{{comment}}' -Secret
             """));
     }
 

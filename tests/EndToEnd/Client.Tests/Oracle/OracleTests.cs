@@ -11,44 +11,7 @@ public sealed class OracleTests(OracleTests.Releases releases, ITestOutputHelper
 {
     /// <summary>The only changes of a successful result. Each has a phrase that the changelog repeats, and
     /// the reason why the result of the previous release was wrong.</summary>
-    private static readonly Dictionary<string, string> Exceptions = new()
-    {
-        ["The text of a key object is its key"] =
-            "The text was a path, so a filter did not exclude the keys that it named.",
-        ["An import never removes a key"] =
-            "A list or a null in a file removed stored keys, and -WhatIf did not show that.",
-        ["An export includes expiring keys"] =
-            "A generated config file lacked the backends that were registered with a time to live.",
-        ["An imported or synced value is permanent"] =
-            "A value that replaced an expiring key vanished later, or was skipped.",
-        ["Test-Path ends the script if it cannot check a key"] =
-            "With -ErrorAction, it was true for a missing key after any failure.",
-        ["An undo reverts the whole command"] =
-            "It reverted only the last revision of a pipeline, and reported success.",
-        ["A command for many keys leaves out Kv's own keys"] =
-            "Removing a folder released a lock, and a restore made a finished task run again.",
-        ["Update-KvKey passes a number as a number"] =
-            "The block compared numbers as text, so 9 was greater than 20.",
-        ["Restart-KvNode keeps the flags of the previous start"] =
-            "A restart silently turned off client certificates, the backup and the audit log.",
-        ["A new task runs only an occurrence of the last hour"] =
-            "A task that was installed on a Tuesday ran at once for a Sunday three weeks earlier.",
-        ["An idle kvctl task run prints nothing"] = "cron sent 288 mails a day.",
-        ["Differences mask passwords in every column"] =
-            "Selecting Before or After wrote the passwords to the log of a pipeline.",
-        ["An export writes booleans and numbers without quotes"] =
-            "Programs read the text false as true.",
-        ["An export to .psd1 is a PowerShell data file"] =
-            "It replaced a program's settings with JSON lines.",
-        ["A line break in TOML and CSV is LF"] =
-            "A checkout with CRLF changed the values.",
-        ["Differences show white space"] =
-            "A changed line break gave an equal Before and After.",
-        ["kvctl exec reads every --prefix"] =
-            "It dropped all but the last prefix.",
-        ["kvctl exec does not pass on its password or token"] =
-            "The program could use all keys of kvctl's user.",
-    };
+    private static readonly Dictionary<string, string> Exceptions = [];
 
     public static TheoryData<string> Names => [.. Script.All.Select(script => script.Name)];
 
@@ -132,7 +95,7 @@ public sealed class OracleTests(OracleTests.Releases releases, ITestOutputHelper
 
         public async Task InitializeAsync()
         {
-            Previous = await Release.StartAsync($"{DocsPage.Repository}/artifacts/previous/0.7.0");
+            Previous = await Release.StartAsync($"{DocsPage.Repository}/artifacts/previous/0.8.0");
             Current = await Release.StartAsync($"{DocsPage.Repository}/artifacts");
         }
 

@@ -26,7 +26,7 @@ internal abstract class Contender : IDisposable
                 $"--endpoints={endpoints}", "lock", name, $"--max-holders={limit}", $"--ttl={seconds}",
                 "--", "sh", "-c", "echo $ETCD_LOCK_KEY; read line")),
             "module" => Script("Kv", take),
-            "module 0.7.0" => Script("previous/0.7.0/Kv", take),
+            "module 0.8.0" => Script("previous/0.8.0/Kv", take),
             "candidate" => Script(
                 "Kv",
                 $"$won = Enter-KvElection {name} -TimeToLive {seconds}; [Console]::WriteLine($won.LeaderKey)"

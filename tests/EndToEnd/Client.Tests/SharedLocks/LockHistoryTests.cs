@@ -3,7 +3,7 @@ using Xunit.Abstractions;
 
 namespace Kv.Client.Tests.SharedLocks;
 
-/// <summary>All clients and the module of release 0.7.0 compete for one lock. Each of them is killed once
+/// <summary>All clients and the module of release 0.8.0 compete for one lock. Each of them is killed once
 /// while it holds the lock, and then the cluster's leader is killed.</summary>
 [Trait("Tier", "releases")]
 [Trait("Needs", "linux")]
@@ -12,7 +12,7 @@ public sealed class LockHistoryTests(ITestOutputHelper output) : IAsyncLifetime
     private const int LockSeconds = 10;
     private const int HoldsAfterFailover = 2;
 
-    private static readonly string[] Clients = ["module", "module 0.7.0", "library", "kvctl"];
+    private static readonly string[] Clients = ["module", "module 0.8.0", "library", "kvctl"];
     private static readonly TimeSpan Work = TimeSpan.FromMilliseconds(300);
 
     private readonly TestCluster _cluster = TestCluster.Plan(3, Elections.AsShipped);

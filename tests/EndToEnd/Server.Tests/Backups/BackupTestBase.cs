@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Security.Cryptography;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Harness;
@@ -62,6 +63,14 @@ public abstract partial class BackupTestBase : IDisposable
         var result = await TryKvNodeAsync(arguments);
         Assert.True(result.ExitCode == 0, result.Error + result.Output);
         return result.Output;
+    }
+
+    /// <summary>Creates a key for an encrypted backup, and returns the flag that names its file.</summary>
+    private protected async Task<string> WriteKeyFileAsync()
+    {
+        var path = Path.Combine(Folder, "backup.key");
+        await File.WriteAllLinesAsync(path, [Convert.ToBase64String(RandomNumberGenerator.GetBytes(32))]);
+        return $"--backup-key-file={path}";
     }
 
     /// <summary>Starts a new cluster with a restored state and its history.</summary>

@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using Etcdserverpb;
 using Google.Protobuf;
 using Harness;
+using ServerTests.Recovery;
 using Xunit;
 
 namespace ServerTests.Backups;
@@ -157,8 +158,9 @@ public sealed class BackupTests : BackupTestBase
     [Fact]
     public async Task If_an_outage_outlasts_the_local_log_the_backup_continues_with_a_snapshot_and_reports_the_gap()
     {
-        var backup = Path.Combine(Folder, "backup");
-        using var cluster = await TestCluster.StartAsync(1, "--backup-to", backup, "--backup-backlog-bytes", "1000000", "--snapshot-count", "5");
+        var (backup, key) = (Path.Combine(Folder, "backup"), await WriteKeyFileAsync());
+        using var cluster = await TestCluster.StartAsync(
+            1, "--backup-to", backup, key, "--backup-backlog-bytes", "1000000", "--snapshot-count", "5");
         var node = cluster.Nodes[0];
         using var client = new Client(node.ClientUrl);
         // The log needs to be longer than a second, so that there is a point in time before the gap.
@@ -170,6 +172,7 @@ public sealed class BackupTests : BackupTestBase
         // This is how an unmounted file system looks.
         Directory.Move(backup, backup + ".lost");
         await WhenMissingAsync(node);
+        await SecretAccess.PutAsync(node.ClientUrl, "secret", "during the outage");
         var (oldest, missing) = (OldestLogOf(node), default(DateTimeOffset));
         for (var i = 0; OldestLogOf(node) == oldest; i++)
         {
@@ -187,33 +190,39 @@ public sealed class BackupTests : BackupTestBase
         await node.Process!.WhenLoggedAsync("Points in time between the two cannot be restored");
         node.Kill();
 
-        var ranges = (await KvNodeAsync("backup", "list", backup)).Split('\n', StringSplitOptions.RemoveEmptyEntries);
+        var listing = await KvNodeAsync("backup", "list", backup, key);
+        var ranges = listing.Split('\n').Where(line => line is [>= '0' and <= '9', ..]).ToArray();
         Assert.Equal(2, ranges.Length);
         foreach (var time in ranges.SelectMany(range => Time().Matches(range)).Select(time => time.Value))
         {
-            await KvNodeAsync("backup", "keys", backup, "--prefix", "before", "--at", time);
+            await KvNodeAsync("backup", "keys", backup, key, "--prefix", "before", "--at", time);
         }
 
-        var gap = await TryKvNodeAsync("backup", "keys", backup, "--at", Text(missing));
+        var gap = await TryKvNodeAsync("backup", "keys", backup, key, "--at", Text(missing));
         Assert.Contains("is missing, so restore an earlier or a later point in time", gap.Error, StringComparison.Ordinal);
-        Assert.Matches("^damaged: the log from [0-9TZ:-]+ to [0-9TZ:-]+ is missing", (await TryKvNodeAsync("backup", "verify", backup)).Output);
-        using var restored = await RestoreAsync("--from", backup);
+        Assert.Matches(
+            "^damaged: the log from [0-9TZ:-]+ to [0-9TZ:-]+ is missing",
+            (await TryKvNodeAsync("backup", "verify", backup, key)).Output);
+        using var restored = await RestoreAsync("--from", backup, key);
         Assert.Equal("after\n2\nbefore\n1\n", await EtcdCtl.RunAsync(restored.ClientUrl, "get", "a", "c"));
+        Assert.Equal("during the outage", await SecretAccess.ReadAsync(restored.ClientUrl, "secret"));
     }
 
     [Fact]
+    [Trait("Tier", "ci")]
     public async Task A_member_that_starts_without_its_share_waits_for_it_or_for_the_operator()
     {
-        var backup = Path.Combine(Folder, "backup");
-        using var cluster = await TestCluster.StartAsync(1, "--backup-to", backup);
+        var (backup, key) = (Path.Combine(Folder, "backup"), await WriteKeyFileAsync());
+        using var cluster = await TestCluster.StartAsync(1, "--backup-to", backup, key);
         var node = cluster.Nodes[0];
         await WhenUploadedAsync(node);
-        await EtcdCtl.RunAsync(cluster.Endpoints, "put", "before", "1");
+        await SecretAccess.PutAsync(node.ClientUrl, "before", "text");
         node.Kill();
         Directory.Move(backup, backup + ".share");
         Directory.CreateDirectory(backup);
         var check = await TryKvNodeAsync(
-            "check", "--data-dir", node.DataDirectory, "--backup-to", backup, "--listen-client-urls", node.ClientUrl,
+            "check", "--data-dir", node.DataDirectory, "--backup-to", backup, key,
+            "--listen-client-urls", node.ClientUrl,
             "--advertise-client-urls", node.ClientUrl, "--listen-peer-urls", node.PeerUrl, "--initial-advertise-peer-urls", node.PeerUrl);
         Assert.Contains(Missing, check.Output + check.Error, StringComparison.Ordinal);
         await node.Start().WhenReadyAsync();
@@ -228,18 +237,23 @@ public sealed class BackupTests : BackupTestBase
         Directory.Delete(backup);
         Directory.Move(backup + ".share", backup);
         await WhenUploadedAsync(node);
-        Assert.Contains("ok: the log and all snapshots (1)", await KvNodeAsync("backup", "verify", backup), StringComparison.Ordinal);
-        Assert.Contains("\"count\":\"2\"", await KvNodeAsync("backup", "keys", backup), StringComparison.Ordinal);
+        Assert.Contains(
+            "ok: the log and all snapshots (1)", await KvNodeAsync("backup", "verify", backup, key));
+        Assert.Contains(
+            "\"count\":\"2\"", await KvNodeAsync("backup", "keys", backup, key), StringComparison.Ordinal);
         Assert.Contains("already contains a backup", (await TryKvNodeAsync("backup", "init", backup)).Error, StringComparison.Ordinal);
         Assert.Contains(
             "\"hasBackup\":true", (await TryKvNodeAsync("backup", "init", backup, "-w=json")).Output);
-        Assert.Matches(@"^cluster \w+, revision \d+ of ", await KvNodeAsync("backup", "status", backup));
+        Assert.Matches(@"^cluster \w+, revision \d+ of ", await KvNodeAsync("backup", "status", backup, key));
 
         Directory.Move(backup, backup + ".deleted");
         await WhenMissingAsync(node);
         await KvNodeAsync("backup", "init", backup);
         await WhenUploadedAsync(node);
-        Assert.Contains("\"count\":\"2\"", await KvNodeAsync("backup", "keys", backup), StringComparison.Ordinal);
+        Assert.Contains(
+            "\"count\":\"2\"", await KvNodeAsync("backup", "keys", backup, key), StringComparison.Ordinal);
+        using var restored = await RestoreAsync("--from", backup, key);
+        Assert.Equal("text", await SecretAccess.ReadAsync(restored.ClientUrl, "before"));
     }
 
     /// <summary>The values have three times the size of the memory that the commands may use. One half is in a snapshot, the other in

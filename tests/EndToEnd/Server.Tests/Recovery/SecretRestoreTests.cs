@@ -12,6 +12,7 @@ namespace ServerTests.Recovery;
 public sealed class SecretRestoreTests : BackupTestBase
 {
     private const string Key = "db/password";
+    private const string TaskOutput = "kv-tasks/job/output";
 
     private string Backup => Path.Combine(Folder, "backup");
 
@@ -52,6 +53,76 @@ public sealed class SecretRestoreTests : BackupTestBase
     }
 
     [Fact]
+    [Trait("Tier", "ci")]
+    public async Task A_restore_needs_no_data_key_for_the_output_of_tasks_and_for_earlier_versions()
+    {
+        using var cluster = await TestCluster.StartAsync(1, "--backup-to", Backup);
+        var node = cluster.Nodes[0];
+        await SecretAccess.PutAsync(node.ClientUrl, TaskOutput, "oops");
+        await SecretAccess.PutAsync(node.ClientUrl, Key, "removed");
+        await CtlAsync(node, "del", Key);
+        await WhenUploadedAsync(node);
+        Assert.False((bool)(await StatusAsync(node))!["needsDataKeyFile"]!);
+        var saved = await KvCtl.TryAsync($"--endpoints={node.ClientUrl}", "snapshot", "save", Snapshot);
+        await CtlAsync(node, "data-key", "save", SavedKeys);
+        node.Kill();
+
+        Assert.DoesNotContain(
+            "data-key save", saved.Error + (await TryKvNodeAsync("backup", "verify", Backup)).Error);
+        Assert.DoesNotContain("missingDataKeys", await KvNodeAsync("snapshot", "inventory", Snapshot));
+        foreach (var source in new string[][] { [Snapshot], ["--from", Backup] })
+        {
+            var target = Path.Combine(Folder, $"restored-{source.Length}");
+            var restore = await TryKvNodeAsync(["snapshot", "restore", .. source, "--data-dir", target]);
+            Assert.Equal(0, restore.ExitCode);
+            Assert.Contains("the output of failed tasks and the earlier versions of secrets", restore.Error);
+        }
+
+        using var restored = await RestoreWithAsync([Snapshot, "--data-key-file", SavedKeys]);
+        Assert.Equal("oops", await SecretAccess.ReadAsync(restored.ClientUrl, TaskOutput));
+    }
+
+    [Fact]
+    public async Task Members_that_restore_with_and_without_the_key_of_a_task_form_one_cluster()
+    {
+        using (var old = await TestCluster.StartAsync(1))
+        {
+            await SecretAccess.PutAsync(old.Endpoints, TaskOutput, "oops");
+            await CtlAsync(old.Nodes[0], "snapshot", "save", Snapshot);
+            await CtlAsync(old.Nodes[0], "data-key", "save", SavedKeys);
+        }
+
+        using var cluster = TestCluster.Plan(2);
+        var members = string.Join(',', cluster.Nodes.Select(node => $"{node.Name}={node.PeerUrl}"));
+        foreach (var (node, keys) in cluster.Nodes.Zip(new string[][] { [], ["--data-key-file", SavedKeys] }))
+        {
+            await KvNodeAsync([
+                "snapshot", "restore", Snapshot, .. keys, "--bump-revision=9", "--name", node.Name,
+                "--data-dir", node.DataDirectory, "--initial-cluster", members,
+                "--initial-advertise-peer-urls", node.PeerUrl,
+            ]);
+        }
+
+        await cluster.StartAllAsync();
+        await SecretAccess.PutAsync(cluster.Nodes[0].ClientUrl, Key, "text");
+        Assert.Equal("text", await SecretAccess.ReadAsync(cluster.Nodes[1].ClientUrl, Key));
+        Assert.Null(await SecretAccess.ReadAsync(cluster.Nodes[1].ClientUrl, TaskOutput));
+    }
+
+    [Fact]
+    public async Task A_file_that_was_saved_before_the_first_secret_restores_that_secret()
+    {
+        using var cluster = await TestCluster.StartAsync(1);
+        var node = cluster.Nodes[0];
+        await CtlAsync(node, "data-key", "save", SavedKeys);
+        await SecretAccess.PutAsync(node.ClientUrl, Key, "text");
+        await CtlAsync(node, "snapshot", "save", Snapshot);
+
+        Assert.Equal("text", await RestoreAndReadAsync(Snapshot, "--data-key-file", SavedKeys));
+    }
+
+    [Fact]
+    [Trait("Tier", "ci")]
     public async Task A_plain_backup_has_no_data_key_and_names_the_file_that_a_restore_needs()
     {
         using var cluster = await TestCluster.StartAsync(1, "--backup-to", Backup);
@@ -60,10 +131,12 @@ public sealed class SecretRestoreTests : BackupTestBase
         await WhenUploadedAsync(node);
         await CtlAsync(node, "data-key", "save", SavedKeys);
         await WhenUploadedAsync(node);
+        Assert.True((bool)(await StatusAsync(node))!["needsDataKeyFile"]!);
         node.Kill();
 
         Assert.Single(node.Process!.Log.Split('\n'), line => line.Contains("kvctl data-key save"));
         Assert.Contains("kvctl data-key save", (await TryKvNodeAsync("backup", "status", Backup)).Error);
+        Assert.Contains("kvctl data-key save", (await TryKvNodeAsync("backup", "verify", Backup)).Error);
         Assert.Contains("\"missingDataKeys\":[", await KvNodeAsync("backup", "status", Backup, "-w=json"));
         AssertNoDataKeyIn(Backup, node);
         await AssertRefusedAsync("--from", Backup);
@@ -191,6 +264,7 @@ public sealed class SecretRestoreTests : BackupTestBase
         var refused = await TryKvNodeAsync(["snapshot", "restore", .. source, "--data-dir", target]);
         Assert.Equal(1, refused.ExitCode);
         Assert.Contains("add --data-key-file", refused.Error);
+        Assert.Contains($"These secrets are affected: \"{Key}\"", refused.Error);
         Assert.False(Path.Exists(target));
     }
 

@@ -62,6 +62,7 @@ public sealed class UpgradeTests : IDisposable
     [InlineData("0.5.0")]
     [InlineData("0.6.0")]
     [InlineData("0.7.0")]
+    [InlineData("0.8.0")]
     public async Task The_revisions_that_a_release_recorded_are_still_found_by_time(string release)
     {
         await Command.RunAsync("tar", "-C", _directory, "-xzf", Path.Combine(Releases, release + ".tar.gz"));

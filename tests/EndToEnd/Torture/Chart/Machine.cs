@@ -11,7 +11,7 @@ public sealed class Machine : IAsyncLifetime, IDisposable
     public const string Address = "192.0.2.1";
 
     /// <summary>The name of the images in the docs. The tags current and new are the build under test, and
-    /// old is 0.7.0.</summary>
+    /// old is 0.8.0.</summary>
     public const string Image = "registry.example/kvnode";
 
     /// <summary>A released volume is not used again, so each claim of the tests needs its own.</summary>

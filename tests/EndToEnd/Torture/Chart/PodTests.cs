@@ -27,10 +27,10 @@ public sealed class PodTests(Machine machine, ITestOutputHelper output) : IClass
         var install = Release.Documented("Install")
             .Replace("./deploy", $"{DocsPage.Repository}/artifacts/old-chart/deploy")
             .Replace(":current", $":old {Release.SmallMachine}");
-        await release.StepAsync("install 0.7.0", () => shell.RunAsync(install));
+        await release.StepAsync("install 0.8.0", () => shell.RunAsync(install));
         await shell.RunAsync("kvnode cluster-key client kv.key --user root");
         var voters = await release.VotersAsync(3);
-        await AssertVersionAsync(shell, "0.7.0");
+        await AssertVersionAsync(shell, "0.8.0");
 
         await release.UnderLoadAsync(3, () => release.StepAsync("upgrade", release.UpgradeAsync));
 

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Creates the images for PodTests in artifacts/chart. Needs "scripts/dev/install.sh image kubernetes old-chart".
 #   KVNODE       the kvnode under test, next to its kvctl (default: that of scripts/build-native.sh)
-#   KVNODE_OLD   a native kvnode of 0.7.0 to upgrade from (default: the portable build)
+#   KVNODE_OLD   a native kvnode of 0.8.0 to upgrade from (default: the portable build)
 set -euo pipefail
 cd "$(dirname "$0")/../../../.."
 images=artifacts/chart

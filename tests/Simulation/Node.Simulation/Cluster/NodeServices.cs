@@ -21,7 +21,7 @@ internal sealed class NodeServices
         var loader = Loader = ResponseLoader.Of(engine.Context, engine.Store, host.Clock);
         Kv = new KvCalls(engine.Store, engine.Context, Headers, loader, options);
         Changes = new ChangeCalls(
-            engine.Store, engine.Context, engine.ChangeSupport, Headers, loader, engine.RevisionTimes);
+            engine.Store, engine.Context, engine.Releases, Headers, loader, engine.RevisionTimes);
         Secrets = new SecretCalls(engine.Store, engine.Secrets, Headers, loader);
         Leases = new LeaseCalls(engine.Store, engine.Leases, Headers);
         WatchSettings = WatchSettings.Of(options) with

@@ -287,6 +287,7 @@ internal sealed class SimMember
             PublishByV2Request(Engine, Network);
         }
 
+        Engine.Releases.Confirm();
         Services = new NodeServices(this, process, Engine, _options, host, _world.Swarm);
     }
 

@@ -124,6 +124,7 @@ let commands: Command list =
         Command.FollowEtcd "3.5.16"
         Command.LeaveEtcd
         Command.EnableChanges
+        Command.MemberReleases(Map [ 7UL<node>, System.Version(0, 9, 0) ])
         Command.RaiseRevision 32_000_000_000_000L
         let version =
             SecretVersion(Guid "00112233-4455-6677-8899-aabbccddeeff", 7UL, [| 1uy |])

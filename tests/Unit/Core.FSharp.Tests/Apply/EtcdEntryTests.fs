@@ -95,6 +95,7 @@ let private isTheSame (command: Command) =
     | Command.Nothing
     | Command.LeaveEtcd
     | Command.EnableChanges
+    | Command.MemberReleases _
     | Command.RaiseRevision _
     | Command.Change _ -> false
     | _ -> true

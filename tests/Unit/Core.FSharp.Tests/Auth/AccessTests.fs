@@ -220,6 +220,7 @@ let private unchecked = [
     "LeaseCheckpoint"
     "LeaseExpire"
     "MemberPublish"
+    "MemberReleases"
     "ClusterVersion"
     "V2Write"
     "V2Expire"

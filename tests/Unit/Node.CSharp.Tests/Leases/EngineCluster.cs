@@ -97,7 +97,7 @@ internal sealed class EngineCluster : IAsyncDisposable
         // A start does the same. Otherwise the timer would add this entry to the log in the middle of a test.
         if (Engines.Length == 1)
         {
-            await leader!.ChangeSupport.TryEnableAsync(default).WaitAsync(TimeLimit);
+            await leader!.Releases.TryRecordAsync(default).WaitAsync(TimeLimit);
         }
 
         return leader!;

@@ -1,8 +1,9 @@
 using System.Net;
-using Harness;
 using Kv.Core.Apply;
+using Kv.Core.Raft;
 using Kv.Node.Peers;
 using Microsoft.AspNetCore.Http;
+using Microsoft.FSharp.Collections;
 using Xunit;
 
 namespace Kv.Node.Tests.Peers;
@@ -10,52 +11,39 @@ namespace Kv.Node.Tests.Peers;
 public sealed class PeerReleaseTests
 {
     [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
+    [InlineData(null, "an old release of Kv")]
+    [InlineData("0.7.0", "Kv 0.7.0")]
     public async Task A_member_before_the_previous_release_is_refused_with_the_upgrade_path(
-        bool sendsHeader)
+        string? header, string shown)
     {
-        await using var sender = await TestMember.StartAsync(1);
-        sender.Release = sendsHeader ? "0.7.0" : "0.6.0";
-
-        var (status, reason) = await OpenStreamAsync(sender, sendsHeader ? "0.6.0" : null);
+        var (status, reason) = await OpenStreamAsync(header);
 
         Assert.Equal(HttpStatusCode.PreconditionFailed, status);
-        Assert.Matches("^member 1 runs Kv 0.6.0, .*upgrade all members to 0.7.0 first$", reason);
+        Assert.Matches($"^the sender runs {shown}, .*upgrade all members to 0.8.0 first$", reason);
     }
 
     [Fact]
-    public async Task A_member_of_the_previous_release_is_admitted()
-    {
-        await using var sender = await TestMember.StartAsync(1);
-
-        Assert.Equal((HttpStatusCode.NoContent, ""), await OpenStreamAsync(sender, header: "0.7.0"));
-    }
+    public async Task A_member_of_the_previous_release_is_admitted() =>
+        Assert.Equal((HttpStatusCode.NoContent, ""), await OpenStreamAsync("0.8.0"));
 
     [Fact]
-    public async Task A_member_whose_peer_port_is_unreachable_is_admitted()
+    public void The_previous_release_is_refused_once_all_members_have_been_upgraded()
     {
-        await using var sender = new TestMember(1);
+        var command = CommandCodec.Encode(1, Command.NewMemberReleases(MapModule.Empty<ulong, Version>()));
+        var state = StoreMachine.Apply(
+            StoreState.Create(1, []), [new Entry(1, 1, EntryKind.Normal, command)], []);
+        string? RefusalOf(string release) =>
+            PeerRelease.FindRefusal(state, new HeaderDictionary { [PeerHeaders.Release] = release });
 
-        Assert.Equal((HttpStatusCode.NoContent, ""), await OpenStreamAsync(sender, header: null));
-    }
-
-    [Fact]
-    public void Only_a_node_that_names_its_release_may_join()
-    {
-        var http = new DefaultHttpContext();
-        Assert.EndsWith("0.7.0 or later: upgrade the node that joins", PeerRelease.FindJoinRefusal(http));
-
-        http.Request.Headers[PeerHeaders.Release] = "0.7.0";
-        Assert.Null(PeerRelease.FindJoinRefusal(http));
+        Assert.EndsWith("needs Kv 0.9.0 or later: upgrade that node", RefusalOf("0.8.0"));
+        Assert.Null(RefusalOf("0.9.0"));
     }
 
     /// <summary>Sends an empty message stream to a new member 2, and returns the response.</summary>
-    private static async Task<(HttpStatusCode, string)> OpenStreamAsync(TestMember sender, string? header)
+    private static async Task<(HttpStatusCode, string)> OpenStreamAsync(string? header)
     {
-        await using var receiver =
-            await TestMember.StartAsync(2, options => options with { WriteTimeout = Eventually.TimeLimit });
-        receiver.Members = [new Member(1, "m1", [sender.Url.OriginalString], [], false)];
+        await using var sender = new TestMember(1);
+        await using var receiver = await TestMember.StartAsync(2);
         using var request =
             PeerHttp.CreateRequest(HttpMethod.Post, receiver.Url, PeerPaths.Stream, sender.Options, 2);
         request.Headers.Remove(PeerHeaders.Release);

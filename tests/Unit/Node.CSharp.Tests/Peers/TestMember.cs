@@ -69,9 +69,6 @@ internal sealed class TestMember : IAsyncDisposable
     /// <summary>For each snapshot that was written, whether it omitted the values that the receiver has.</summary>
     public List<bool> OmittedValues { get; } = [];
 
-    /// <summary>The release of Kv that /version reports.</summary>
-    public string Release { get; set; } = "0.1.0";
-
     public StoreCapacity Capacity { get; set; } = new(3, 2, Revision: 5, new(2, 0));
 
     public LogPosition Position { get; set; } = new(7, 2, IsBusy: false, new ReceivedPart(5, [0, 255], 1_024));
@@ -180,7 +177,7 @@ internal sealed class TestMember : IAsyncDisposable
         ReceiveSnapshot = Handler.ReceivedSnapshotAsync,
         IsRemoved = id => IsRemoved(id),
         Members = () => Members,
-        Version = () => new VersionReport("3.6.0", "3.6.0", "3.6.0", Release),
+        Version = () => new VersionReport("3.6.0", "3.6.0", "3.6.0", "0.1.0"),
         ReadState = _ => ValueTask.FromResult(Handler.State),
         Handle = async (request, query, _) => query switch
         {

@@ -46,7 +46,7 @@ public sealed class DataFormatTests : IDisposable
     [Fact]
     public void A_later_format_is_refused_by_a_start_and_by_a_salvage()
     {
-        File.WriteAllText(FormatFile, DataFormat.Encode(DataFormat.WithSecrets + 1));
+        File.WriteAllText(FormatFile, DataFormat.Encode(DataFormat.WithReleases + 1));
 
         var refusal =
             Assert.Throws<DataDirectoryException>(new StartInspection(_options, _disk).RequireUsable);

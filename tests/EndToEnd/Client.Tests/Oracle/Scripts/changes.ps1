@@ -33,12 +33,12 @@ Remove-KvKey app/ -Prefix -Force
 Get-KvChange app/ | Select-Object -First 1 | Undo-KvChange
 
 ## undo an undo
-# now ends with: -Force
+# previous error: -Force
 Sync-KvKey app.yaml app/
 1..2 | ForEach-Object { Get-KvChange app/ | Select-Object -First 1 | Undo-KvChange }
 
 ## undo a change that reaches beyond the listed folder
-# now ends with: -Force
+# previous error: -Force
 Rename-KvKey app/ application/ -Prefix
 Get-KvChange app/ | Select-Object -First 1 | Undo-KvChange
 
@@ -49,14 +49,10 @@ try { Get-KvChange app/ | Where-Object Comment -EQ deploy | Undo-KvChange -Error
 catch { Set-KvKey out $_.FullyQualifiedErrorId.Split(',')[0] }
 
 ## undo a piped write
-# exception: An undo reverts the whole command
-# differs: hosts/web1
 Import-Csv hosts.csv | Set-KvKey -Key { "hosts/$($_.Host)" } -Value { $_.Ip } -Batch 1
 Get-KvChange hosts/ | Select-Object -First 1 | Undo-KvChange
 
 ## undo a piped removal
-# exception: An undo reverts the whole command
-# differs: flags/beta
 Get-KvKey flags/ -Prefix | Remove-KvKey
 Get-KvChange flags/ | Select-Object -First 1 | Undo-KvChange
 
@@ -90,8 +86,6 @@ Set-KvKey web/port 81; Set-KvKey web/backends/new 10.0.0.3 -TimeToLive 1h
 Restore-KvKey web/ -Revision $revision -Confirm:$false
 
 ## restore all keys after a task has run
-# exception: A command for many keys leaves out Kv's own keys
-# differs: kv-tasks/invoices/record
 $revision = (Get-KvKey counter).ModRevision
 Invoke-KvTask invoices -Schedule $env:RECENT_SCHEDULE { Set-KvKey counter 10 }
 Restore-KvKey * -Prefix -Revision $revision -Confirm:$false

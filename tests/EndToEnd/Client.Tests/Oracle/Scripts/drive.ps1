@@ -59,8 +59,6 @@ Get-ChildItem kv:/job -Recurse -Filter done | Remove-Item
 Remove-Item kv:/app -Recurse
 
 ## remove a folder with a lock
-# exception: A command for many keys leaves out Kv's own keys
-# differs: deploy/ID
 Remove-Item kv:/deploy -Recurse
 
 ## pipe keys to Remove-Item next to a file of the same name
@@ -68,8 +66,6 @@ Set-Content counter 'a file'
 Get-KvKey counter | Remove-Item
 
 ## pass a key object to Remove-Item
-# exception: The text of a key object is its key
-# differs: ./counter, counter
 Set-Content counter 'a file'
 Remove-Item (Get-KvKey counter)
 
@@ -79,7 +75,6 @@ Get-ChildItem kv:/flags | Remove-KvKey
 
 ## remove the source after a refused copy
 # previous error: -Force
-# now ends with: -Force
 Copy-Item kv:/app/color kv:/job/1
 Remove-Item kv:/app/color
 

@@ -53,38 +53,32 @@ Import-Csv settings.csv | Set-KvKey -IfAbsent -ErrorAction SilentlyContinue -Err
 Set-KvKey failures $failed.Count
 
 ## remove the source after a refused copy
-# previous error: KvConflict
-# now ends with: -Force
+# previous error: -Force
 Copy-KvKey app/color job/1
 Remove-KvKey app/color
 
 ## remove the source after a refused export
-# previous error: KvPrefixAmbiguous
-# now ends with: app/
+# previous error: app/
 Export-KvKey saved.jsonl -Prefix app
 Remove-KvKey app/ -Prefix -Force
 
 ## remove the source after an export to an existing file
 # previous error: -Force
-# now ends with: -Force
 Export-KvKey app.yaml -Prefix app/
 Remove-KvKey app/ -Prefix -Force
 
 ## continue after an ambiguous removal
-# previous error: KvPrefixAmbiguous
-# now ends with: app/
+# previous error: app/
 Remove-KvKey app -Prefix -Force
 Set-KvKey cleaned yes
 
 ## continue after importing a missing file
 # previous error: missing.yaml
-# now ends with: missing.yaml
 Import-KvKey missing.yaml -Prefix app/
 Set-KvKey imported yes
 
 ## apply an old plan after a failed one
 # previous error: missing.yaml
-# now ends with: missing.yaml
 Sync-KvKey app.yaml app/ -OutPlan app.plan
 Sync-KvKey missing.yaml app/ -OutPlan app.plan
 Sync-KvKey -Plan app.plan
@@ -118,8 +112,6 @@ try { Get-KvKey flag -Connection $own -ErrorAction SilentlyContinue; Set-KvKey o
 catch { Set-KvKey out outage }
 
 ## test a path in an outage
-# exception: Test-Path ends the script if it cannot check a key
-# differs: out
 New-KvCluster own -Count 1 | Start-KvNode
 $null = Connect-KvCluster own -NoDefault -Drive own -OperationTimeoutSeconds 2
 Stop-KvNode own-n1

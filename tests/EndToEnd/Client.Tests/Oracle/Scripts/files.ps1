@@ -1,14 +1,10 @@
 # Scripts that import, export and sync files. docs/internals/writing-tests.md describes the format.
 
 ## export a folder in each format
-# exception: An export writes booleans and numbers without quotes
-# differs: ./out.json, ./out.toml, ./out.yaml
 'jsonl', 'json', 'yaml', 'toml', 'csv' | ForEach-Object { Export-KvKey "out.$_" -Prefix app/ }
 Export-KvKey out.env -Prefix env/
 
 ## export lists as maps, and with another separator
-# exception: An export writes booleans and numbers without quotes
-# differs: ./flat.json, ./map.json
 Export-KvKey map.json -Prefix app/ -AsArray:$false
 Export-KvKey flat.json -Prefix app/ -Separator :
 
@@ -30,13 +26,9 @@ Export-KvKey out.csv -Prefix deploy/
 Export-KvKey web.csv -Prefix web/ -IncludeLeased
 
 ## rewrite a config file
-# exception: An export includes expiring keys
-# differs: ./web.json
 if (Test-KvKey web/*) { Export-KvKey web.json -Prefix web/ -Force | Out-Null }
 
 ## export all keys
-# exception: A command for many keys leaves out Kv's own keys
-# differs: ./all.jsonl
 Export-KvKey all.jsonl -IncludeLeased
 
 ## export, remove and import a folder
@@ -46,8 +38,6 @@ Import-KvKey app.jsonl
 Import-KvKey app.jsonl -Prefix copy/ -IfAbsent
 
 ## export to YAML, and import again after a change
-# exception: An export writes booleans and numbers without quotes
-# differs: ./settings.yaml
 Export-KvKey settings.yaml -Prefix app/
 Set-KvKey app/color red; Set-KvKey app/added 1
 Import-KvKey settings.yaml -Prefix app/
@@ -56,15 +46,13 @@ Import-KvKey settings.yaml -Prefix app/
 'json', 'yaml', 'toml' | ForEach-Object { Export-KvKey "out.$_" -Prefix flags/; Export-KvKey "agent.$_" agent }
 
 ## export to a PowerShell data file
-# exception: An export to .psd1 is a PowerShell data file
-# differs: ./out.psd1
 Export-KvKey out.psd1 -Prefix app/
 
 ## export twice under an unknown name
 1..2 | ForEach-Object { Export-KvKey keys.bak -Prefix app/ -Force }
 
 ## export over the settings of a program
-# now ends with: -Format
+# previous error: -Format
 Export-KvKey settings.conf -Prefix app/ -Force
 
 ## import and export variables with two underscores
@@ -73,25 +61,21 @@ Import-KvKey in.env -Prefix vars/
 Export-KvKey out.env -Prefix vars/
 
 ## import line breaks from a checkout with CRLF
-# exception: A line break in TOML and CSV is LF
-# differs: crlf/a, crlf/b
 Set-Content in.toml "a = '''x`r`ny'''"
 Set-Content in.csv "Key,Value`r`nb,`"x`r`ny`""
 Import-KvKey in.toml, in.csv -Prefix crlf/
 
 ## list a difference in white space
-# exception: Differences show white space
-# differs: ./out.txt
 Set-Content new.yaml 'color: "blue\n"'
 (Sync-KvKey new.yaml app/ -WhatIf).AfterText > out.txt
 
 ## import an empty value over a map
-# now ends with: {}
+# previous error: {}
 Set-Content new.yaml 'db:'
 Import-KvKey base.yaml, new.yaml -Prefix new/
 
 ## import a name with a colon over a map
-# now ends with: same spelling
+# previous error: same spelling
 Set-Content new.json '{ "db:host": "live" }'
 Import-KvKey base.yaml, new.json -Prefix new/
 
@@ -117,30 +101,26 @@ Set-Content new.yaml 'hosts: [a, b, c, d]', 'proxy: ~'
 Import-KvKey new.yaml -Prefix app/
 
 ## import a shorter list
-# now ends with: Sync-KvKey -Delete
+# previous error: Sync-KvKey -Delete
 Set-Content new.yaml 'hosts: [a]'
 Import-KvKey new.yaml -Prefix app/
 
 ## import a null over a stored key
-# now ends with: Sync-KvKey -Delete
+# previous error: Sync-KvKey -Delete
 Set-Content new.yaml 'debug: ~'
 Import-KvKey new.yaml -Prefix app/
 
 ## import an empty list over records with numeric ids
-# now ends with: Sync-KvKey -Delete
+# previous error: Sync-KvKey -Delete
 Set-KvKey shop/orders/1001/total 5
 Set-Content seed.json '{ "title": "Shop", "orders": [] }'
 Import-KvKey seed.json -Prefix shop/
 
 ## import a null, and ignore errors
-# exception: An import never removes a key
-# differs: app/debug
 Set-Content new.yaml 'debug: ~'
 Import-KvKey new.yaml -Prefix app/ -ErrorAction SilentlyContinue
 
 ## import over an expiring key
-# exception: An imported or synced value is permanent
-# differs: session/anna
 Set-Content new.yaml 'anna: away'
 Import-KvKey new.yaml -Prefix session/
 
@@ -158,8 +138,6 @@ Sync-KvKey base.yaml, production.yaml -Prefix app/ -Delete -PassThru |
     Select-Object Change, Key, Before, After | Export-Csv out.csv
 
 ## list the difference of a password
-# exception: Differences mask passwords in every column
-# differs: ./out.csv
 Set-KvKey shop/password hunter2
 Compare-KvRevision (Get-KvKey counter).ModRevision | Select-Object Key, After | Export-Csv out.csv
 
@@ -177,7 +155,7 @@ Set-Content new.yaml 'hosts: [a]', 'debug: ~'
 Sync-KvKey new.yaml app/ -Delete
 
 ## sync a shorter list without -Delete
-# now ends with: -Delete
+# previous error: -Delete
 Set-Content new.yaml 'hosts: [a]'
 Sync-KvKey new.yaml app/
 
@@ -189,8 +167,6 @@ Sync-KvKey settings.json deploy/ -Delete
 Sync-KvKey settings.json web/ -Delete -IncludeLeased
 
 ## sync over an expiring key
-# exception: An imported or synced value is permanent
-# differs: session/anna
 Set-Content new.yaml 'anna: away'
 Sync-KvKey new.yaml session/
 
@@ -198,7 +174,7 @@ Sync-KvKey new.yaml session/
 Get-Item app.yaml, settings.json | Sync-KvKey -Prefix app/
 
 ## sync piped files with -Delete
-# now ends with: -Path
+# previous error: -Path
 Get-Item app.yaml, settings.json | Sync-KvKey -Prefix app/ -Delete
 
 ## sync keys that were read earlier
@@ -207,7 +183,7 @@ Set-KvKey app/color red; Set-KvKey app/added 1
 $keys | Sync-KvKey -Prefix app/ -Delete -Comment 'from dev'
 
 ## sync piped keys of which one expires
-# now ends with: -IncludeLeased
+# previous error: -IncludeLeased
 Get-KvKey web/ -Prefix | Sync-KvKey -Prefix web/ -Delete
 
 ## promote settings from another cluster

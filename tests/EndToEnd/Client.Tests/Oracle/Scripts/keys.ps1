@@ -31,7 +31,7 @@ Get-Content motd.txt -Raw | Set-KvKey motd
 (Get-Content settings.json -Raw | ConvertFrom-Json).psobject.Properties | Set-KvKey
 
 ## write an empty file
-# now ends with: -Value
+# previous error: -Value
 Get-Content empty.txt -Raw | Set-KvKey app/color
 
 ## write no rows
@@ -73,7 +73,7 @@ Get-KvKey app/ -Prefix | Select-Object Key, Value, Version | Export-Csv out.csv
 (Get-KvKey 'app/[a-cj-k]*').Key > out.txt
 
 ## match a set of characters
-# now ends with: Write a set as ranges
+# previous error: Write a set as ranges
 (Get-KvKey 'app/[ck]*').Key > out.txt
 
 ## match keys that contain brackets
@@ -103,14 +103,10 @@ Get-KvKey app -Prefix | Group-Object { $_.Key.Split('/')[0] } | Sort-Object Coun
     Select-Object Name, Count | ConvertTo-Json > out.json
 
 ## interpolate a key object
-# exception: The text of a key object is its key
-# differs: out
 $key = Get-KvKey app/color
 Set-KvKey out ("$key" -eq 'app/color')
 
 ## filter key objects by their text
-# exception: The text of a key object is its key
-# differs: app/keep-me
 Get-KvKey app/ -Prefix | Where-Object { $_ -notlike 'app/keep*' } | Remove-KvKey
 
 ## filter key objects by their property
@@ -146,18 +142,12 @@ Get-KvKey flags/ -Prefix | Select-Object Key | Remove-KvKey
 'job/1', 'agent' | Remove-KvKey
 
 ## remove a folder with a lock
-# exception: A command for many keys leaves out Kv's own keys
-# differs: deploy/ID
 Remove-KvKey deploy/ -Prefix -Force
 
 ## remove the piped keys of a folder with a lock
-# exception: A command for many keys leaves out Kv's own keys
-# differs: deploy/ID
 Get-KvKey deploy/ -Prefix | Remove-KvKey
 
 ## remove all keys
-# exception: A command for many keys leaves out Kv's own keys
-# differs: deploy/ID, kv-tasks/report/record
 Remove-KvKey * -Prefix -Force
 
 ## remove a claim and a record by their names
@@ -196,16 +186,14 @@ Update-KvKey agent { $_ + 'x' }
 Update-KvKey session/anna { "$_ again" }
 
 ## update a number with a method of text
-# now ends with: -AsText
+# previous error: -AsText
 Update-KvKey counter { $_.PadLeft(3, '0') }
 
 ## append text to a number
-# now ends with: -AsText
+# previous error: -AsText
 Update-KvKey counter { $_ + '-rc' }
 
 ## compare a number in an update
-# exception: Update-KvKey passes a number as a number
-# differs: counter
 Update-KvKey counter { if ($_ -ge 20) { $_ - 20 } else { $_ } }
 
 ## update JSON
@@ -247,12 +235,10 @@ Invoke-KvTask cleanup -Schedule $env:RECENT_SCHEDULE { Remove-KvKey job/ -Prefix
 Remove-KvTask report -Confirm:$false
 
 ## install a task whose last occurrence was years ago
-# exception: A new task runs only an occurrence of the last hour
-# differs: leaped
 Invoke-KvTask leap -Schedule '0 0 * 2 MON#5' { Set-KvKey leaped yes }
 
 ## give a task both a day of the month and a day of the week
-# now ends with: If both must match, write '0 4 13 * +5'
+# previous error: If both must match, write '0 4 13 * +5'
 Invoke-KvTask unlucky -Schedule '0 4 13 * 5' { }
 
 ## list the machines that are alive
@@ -261,8 +247,6 @@ Get-KvKey alive/b | Remove-KvLease
 Get-KvKey 'alive/?*' | ForEach-Object Value > out.txt
 
 ## restart a node that was started with a flag
-# exception: Restart-KvNode keeps the flags of the previous start
-# differs: ./out.txt
 New-KvCluster own -Count 1 | Start-KvNode -ArgumentList --max-txn-ops, 2
 Restart-KvNode own-n1
 $own = Connect-KvCluster own -NoDefault

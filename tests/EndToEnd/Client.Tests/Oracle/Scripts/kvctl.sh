@@ -24,15 +24,13 @@ kvctl del web/ --prefix >>out.txt
 kvctl del --range flags/ job/2 >>out.txt
 
 ## delete a folder with a lock
-# exception: A command for many keys leaves out Kv's own keys
-# differs: deploy/ID
 kvctl del --prefix deploy/
 
 ## delete a folder with a lock under the name etcdctl
 etcdctl del --prefix deploy/ >out.txt
 
 ## delete a prefix from an unset variable
-# now ends with: --all
+# previous error: --all
 kvctl del --prefix "$UNSET"
 
 ## run a transaction
@@ -46,17 +44,13 @@ kvctl changes --prefix app/ --limit 1 | cut -f4 >out.txt
 kvctl exec --prefix env/ -- sh -c 'echo "$DB_HOST"' >out.txt
 
 ## run a program with two prefixes
-# exception: kvctl exec reads every --prefix
-# differs: ./out.txt
 kvctl exec --prefix env/ --prefix flags/ -- sh -c 'echo "$DB_HOST $beta"' >out.txt
 
 ## run a program that reads kvctl's password
-# exception: kvctl exec does not pass on its password or token
-# differs: ./out.txt
 ETCDCTL_PASSWORD=hunter2 kvctl exec --prefix env/ -- sh -c 'echo "$ETCDCTL_PASSWORD"' >out.txt
 
 ## run a program without the check of certificates
-# now ends with: --allow
+# previous error: --allow
 kvctl put env/NODE_TLS_REJECT_UNAUTHORIZED 0
 kvctl exec --prefix env/ -- true
 
@@ -68,8 +62,6 @@ kvctl lock deploy --owner ci --release
 kvctl task run report --schedule "$RECENT_SCHEDULE" -- kvctl put repeated yes
 
 ## log a call of a task that is done
-# exception: An idle kvctl task run prints nothing
-# differs: ./task.log
 kvctl task run report --schedule "$RECENT_SCHEDULE" -- true >task.log
 
 ## end at a missing key
