@@ -57,6 +57,12 @@ internal sealed partial class NodeMetrics
 
     public ICounter WatchEvents { get; } = factory.CreateCounter("etcd_debugging_mvcc_events_total", "Events sent to watchers.");
 
+    public IGauge RequestBytes { get; } = factory.CreateGauge(
+        "kv_request_memory_bytes", "Memory reserved for requests above 16 KiB, in bytes.");
+
+    public IGauge RequestsWaiting { get; } =
+        factory.CreateGauge("kv_requests_waiting", "Requests that wait for memory.");
+
     public IGauge ResponseBytes { get; } = factory.CreateGauge(
         "kv_response_memory_bytes", "Memory reserved for responses that are being loaded or sent, in bytes.");
 

@@ -74,7 +74,6 @@ internal sealed class NodeEngine : IAsyncDisposable
         AutoCompactor.Schedule(Context, _replication, network, RevisionAges);
         _quotas = new(Context, network, _replication, _snapshots);
         _membership = new(Context, storage, network, peers, _pipeline, _replication, Leases, _quotas.Members);
-        Secrets = new SecretSubsystem(Context, storage.DataKeys, network, _replication, ChangeSupport).Keeper;
         Joins = new(Context, network, peers, _replication, Membership);
         _integrity = new(Context, network, _pipeline, _replication, Transfer, _quotas.Capacities);
         _secrets = new(Context, storage.DataKeys, network, _replication, Releases, Health);

@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using System.Text;
 using Kv.Node.Api.Auth;
+using Kv.Node.Api.Budgets;
 using Kv.Node.Api.Changes;
 using Kv.Node.Api.Cluster;
 using Kv.Node.Api.Grpc;
@@ -42,6 +43,9 @@ internal static class ClientApi
 
     /// <summary>Upper limit for the number of open streams per connection, regardless of the options.</summary>
     private const int StreamsMax = 1 << 20;
+
+    /// <summary>Shared by all ports.</summary>
+    private static readonly EarlyBytes EarlyUploads = EarlyBytes.For(ProcessMemory.AvailableBytes);
 
     public static IServiceCollection AddClientApi(this IServiceCollection services, NodeEngine engine)
     {
@@ -92,6 +96,15 @@ internal static class ClientApi
             .AddSingleton<SecurityCalls>()
             .AddSingleton<AuditCalls>()
             .AddSingleton(LargeRequests.OfProcess())
+            .AddSingleton(new RequestBudget(
+                ProcessMemory.AvailableBytes, JsonGateway.BodyBytesMax(options), TimeProvider.System,
+                engine.Context.Metrics)
+            {
+                IsDiskLagging = () => engine.AreValuesLagging,
+            })
+            .AddSingleton(services => new RequestIntake(
+                GrpcMessage.ReceiveBytesMax(options), services.GetRequiredService<RequestBudget>(),
+                services.GetRequiredService<RpcGate>().FindSenderAsync))
             .AddSingleton<LeaseCalls>()
             .AddSingleton<ClusterCalls>()
             .AddSingleton<MaintenanceCalls>()
@@ -141,22 +154,27 @@ internal static class ClientApi
             ? static context => TextResponses.NotFoundAsync(context.Response)
             : services.GetRequiredService<ClientHttp>().HandleAsync;
         var store = services.GetRequiredService<ReplicatedStore>();
-        var http2 = NewHttp2(
-            options, services.GetRequiredService<NodeContext>().Metrics, http, logger, services.GetRequiredService<RpcCatalog>().All, services.GetRequiredService<StreamCatalog>().All,
-            () => store.IsResuming);
+        var routes = new GrpcRoutes(
+            services.GetRequiredService<RpcCatalog>().All, services.GetRequiredService<StreamCatalog>().All,
+            services.GetRequiredService<RequestIntake>());
+        var metrics = services.GetRequiredService<NodeContext>().Metrics;
+        var http2 = NewHttp2(options, metrics, http, logger, routes, () => store.IsResuming);
         return kestrel.ListenOn(options.ListenClientUrls, tls, logger, http2);
     }
 
     /// <summary>Creates a server for the HTTP/2 connections of a port.</summary>
+    /// <param name="routes">Null for a port without gRPC.</param>
     public static ConnectionDelegate NewHttp2(
-        NodeOptions options, NodeMetrics metrics, RequestDelegate http, ILogger logger, IEnumerable<UnaryRpc> unary,
-        IEnumerable<StreamRpc> streams, Func<bool>? isResuming = null)
+        NodeOptions options, NodeMetrics metrics, RequestDelegate http, ILogger logger,
+        GrpcRoutes? routes = null, Func<bool>? isResuming = null)
     {
         var settings = new Http2Settings
         {
             Serve = ServeAsync,
             BodyBytesMax = BodyBytesMax(options),
-            TryAccept = new GrpcRoutes(unary, streams, GrpcMessage.ReceiveBytesMax(options)).TryAccept,
+            TryAccept = (routes ?? GrpcRoutes.None).TryAccept,
+            StreamWindow = EarlyBytes.WindowFor(ProcessMemory.AvailableBytes),
+            EarlyBytes = EarlyUploads,
             StreamsMax = (int)Math.Min(StreamsMax, options.MaxConcurrentStreams),
             PingMinTime = options.GrpcKeepAliveMinTime,
             KeepAliveInterval = options.GrpcKeepAliveInterval,

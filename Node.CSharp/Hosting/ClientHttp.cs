@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Kv.Common.Net;
 using Kv.Node.Api.Auth;
+using Kv.Node.Api.Budgets;
 using Kv.Node.Api.Grpc;
 using Kv.Node.Api.Http;
 using Kv.Node.Api.Inventories;
@@ -8,6 +9,7 @@ using Kv.Node.Api.Json;
 using Kv.Node.Console;
 using Kv.Node.Net;
 using Kv.Node.Options;
+using Kv.Node.Protocol;
 using Kv.Node.V2;
 using Kv.Node.V2.Auth;
 using Microsoft.AspNetCore.Connections;
@@ -29,6 +31,7 @@ internal sealed class ClientHttp(
     InventoryEndpoint inventory,
     DebugVarsEndpoint variables,
     CallLog calls,
+    RequestBudget budget,
     ConsoleHttp? console = null,
     V2Api? v2 = null,
     V2Keys? keys = null,
@@ -39,9 +42,13 @@ internal sealed class ClientHttp(
     private const string V2Prefix = "/v2/";
     private const string OldGatewayPrefix = "/v3beta/";
 
+    private readonly Func<HttpContext, ValueTask<Sender>> _identify =
+        http => gate.FindSenderAsync(CallOrigin.OfGateway(http), http.RequestAborted);
+
     public Task HandleAsync(HttpContext context)
     {
         BodyLimit.Set(context, BodyLimit.Default);
+        UploadStream.Install(context, budget, _identify);
         // Only the console's own pages may read the responses of this route and of the console, regardless
         // of --cors.
         if (context.Request.Path.Value == DomainToken.Route)
@@ -67,6 +74,10 @@ internal sealed class ClientHttp(
             {
                 context.Response.Headers.Connection = "close";
             }
+        }
+        catch (EtcdException refusal) when (!context.Response.HasStarted)
+        {
+            await JsonErrors.WriteAsync(context.Response, refusal.Code, refusal.Message);
         }
         catch (Exception broken) when (broken is BadHttpRequestException or ConnectionResetException)
         {

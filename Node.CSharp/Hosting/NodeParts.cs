@@ -94,6 +94,7 @@ internal sealed class NodeParts : IAsyncDisposable
         await (_clientHttp?.StartAsync(token) ?? Task.CompletedTask);
         _monitoringChecks.IsClientPortOpen = true;
         Engine.Joins.IsServing = true;
+        Engine.Releases.Confirm();
     }
 
     public Task StopClientsAsync(CancellationToken token) =>
@@ -212,7 +213,7 @@ internal sealed class NodeParts : IAsyncDisposable
 
     /// <summary>Creates an HTTP/2 server without gRPC.</summary>
     private ConnectionDelegate NewHttp2(NodeOptions options, ILoggerFactory loggers, RequestDelegate serve) =>
-        ClientApi.NewHttp2(options, Engine.Context.Metrics, serve, LoggerOf(loggers), unary: [], streams: []);
+        ClientApi.NewHttp2(options, Engine.Context.Metrics, serve, LoggerOf(loggers));
 
     public static ILogger LoggerOf(ILoggerFactory loggers) => loggers.CreateLogger("Kv.Node.Listeners");
 

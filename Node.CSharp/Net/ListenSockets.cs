@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Runtime.InteropServices;
 using Kv.Node.Options;
+using Kv.Node.Platform;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
 
@@ -26,8 +27,17 @@ internal static class ListenSockets
                 .AddSingleton<IConnectionListenerFactory, EpollTransport>();
         }
 
+        var bufferBytes = TransportMemoryPool.UsualBytes;
+        if (!isInternal)
+        {
+            // The connection of each request that waits for memory keeps this many bytes.
+            var readAhead = (int)Math.Clamp(ProcessMemory.AvailableBytes / 65_536, 8 << 10, 256 << 10);
+            bufferBytes = Math.Min(bufferBytes, readAhead);
+            services.Configure<SocketTransportOptions>(transport => transport.MaxReadBufferSize = readAhead);
+        }
+
         return services
-            .AddSingleton<IMemoryPoolFactory<byte>, TransportMemoryPool>()
+            .AddSingleton<IMemoryPoolFactory<byte>>(_ => new TransportMemoryPool(bufferBytes))
             .Configure<SocketTransportOptions>(transport => transport.CreateBoundListenSocket = address =>
             {
                 SocketFile.RemoveStale(address);

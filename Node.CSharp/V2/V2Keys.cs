@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Text;
 using Kv.Core.V2;
+using Kv.Node.Api.Budgets;
 using Kv.Node.Api.Http;
 using Kv.Node.Engine.Clocks;
 using Kv.Node.Engine.Quotas;
@@ -41,10 +42,11 @@ internal sealed class V2Keys(
         var method = "";
         try
         {
+            var key = Encoding.UTF8.GetString(target.Path.AsSpan(Prefix.Length));
+            UploadStream.Of(context)?.IdentifySender = () => FindSenderAsync(context, key);
             var form = await V2Form.ReadAsync(context.Request, target.Query, context.RequestAborted);
             var call = V2KeysRequest.Parse(context.Request.Method, target.After(Prefix.Length), form);
             var isWrite = !HttpMethods.IsGet(context.Request.Method) && !HttpMethods.IsHead(context.Request.Method);
-            var key = Encoding.UTF8.GetString(target.Path.AsSpan(Prefix.Length));
             if (!await access.MayUseKeyAsync(context, key, call.IsRecursive, isWrite))
             {
                 throw new V2Exception(new V2Error(V2Code.Unauthorized, Encoding.UTF8.GetBytes(V2Access.Refusal), 0));
@@ -78,6 +80,13 @@ internal sealed class V2Keys(
         {
             V2Metrics.CountFailed(method, context.Response.StatusCode);
         }
+    }
+
+    private async ValueTask<Sender> FindSenderAsync(HttpContext context, string key)
+    {
+        var mayWrite = await access.MayUseKeyAsync(context, key, isRecursive: false, isWrite: true);
+        var isGuest = store.State.Auth.IsEnabled && V2Access.ClaimedName(context) is null;
+        return mayWrite && !isGuest ? Sender.User : Sender.Guest;
     }
 
     private Task ServeAsync(HttpContext context, V2KeysRequest call)

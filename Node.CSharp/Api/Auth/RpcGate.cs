@@ -4,6 +4,7 @@ using Kv.Common.Net;
 using Kv.Core;
 using Kv.Core.Auth;
 using Kv.Core.Mvcc;
+using Kv.Node.Api.Budgets;
 using Kv.Node.Api.Grpc;
 using Kv.Node.Api.Identity;
 using Kv.Node.Diagnostics;
@@ -210,6 +211,22 @@ internal sealed class RpcGate(
         // A page can also imitate a gRPC call, but its browser then adds the header Origin.
         var isOwner = origin.IsGateway ? CertificateProof.IsIn(origin.Metadata) : origin.Metadata.Find("origin") is null;
         return isOwner ? Logged(Caller.User(name, auth.Revision), origin) : throw EtcdErrors.CommonNameInGateway;
+    }
+
+    /// <summary>Decides which memory a request may use, before its body has arrived.</summary>
+    public async ValueTask<Sender> FindSenderAsync(CallOrigin origin, CancellationToken token)
+    {
+        try
+        {
+            var caller = await IdentifyAsync(origin, token);
+            var isUnknown = caller.IsNobody || Auth.FindUser(caller.Name) is null;
+            return IsAuthEnabled && isUnknown ? Sender.Guest : Sender.User;
+        }
+        catch (EtcdException)
+        {
+            // The complete request gets this error, and appears in the logs.
+            return Sender.Guest;
+        }
     }
 
     public AccessRule RuleOf(RpcInfo rpc) =>

@@ -27,7 +27,7 @@ internal sealed class ChangeCalls(
     private const int RepetitionsMax = 4;
 
     /// <summary>Held while a large change is encoded and replicated, which takes several copies of it.
-    /// <see cref="LargeRequests"/> limits the waiting ones, and each turn has a timeout.</summary>
+    /// <see cref="Budgets.RequestBudget"/> limits the waiting ones, and each turn has a timeout.</summary>
     private readonly AsyncMutex _turn = new();
 
     public async ValueTask<TxnResponse> ApplyAsync(Wire.ApplyRequest request, Caller caller, CallToken token)

@@ -5,6 +5,7 @@ using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Google.Protobuf;
 using Grpc.Core;
+using Kv.Node.Api.Budgets;
 using Kv.Node.Api.Http2;
 using Kv.Node.Diagnostics;
 using Kv.Node.Options;
@@ -45,16 +46,22 @@ internal sealed class GrpcRoutes
     private readonly FrozenDictionary<string, GrpcRoute> _rpcs;
     private readonly FrozenSet<string> _services;
 
-    public GrpcRoutes(IEnumerable<UnaryRpc> unary, IEnumerable<StreamRpc> streams, int messageBytesMax)
+    public GrpcRoutes(IEnumerable<UnaryRpc> unary, IEnumerable<StreamRpc> streams, RequestIntake intake)
     {
         _rpcs = unary
             .Select(rpc => KeyValuePair.Create<string, GrpcRoute>(
-                rpc.Info.Path, (id, headers, table) => new UnaryCall(id, headers, table, rpc, messageBytesMax)))
+                rpc.Info.Path, (id, headers, table) => new UnaryCall(id, headers, table, rpc, intake)))
             .Concat(streams.Select(rpc => KeyValuePair.Create<string, GrpcRoute>(
-                rpc.Info.Path, (id, headers, table) => new StreamCall(id, headers, table, rpc, messageBytesMax))))
+                rpc.Info.Path, (id, headers, table) => new StreamCall(id, headers, table, rpc, intake))))
             .ToFrozenDictionary(StringComparer.Ordinal);
         _services = _rpcs.Keys.Select(path => path[1..path.LastIndexOf('/')]).ToFrozenSet(StringComparer.Ordinal);
     }
+
+    private GrpcRoutes() =>
+        (_rpcs, _services) = (FrozenDictionary<string, GrpcRoute>.Empty, FrozenSet<string>.Empty);
+
+    /// <summary>Refuses every call.</summary>
+    public static GrpcRoutes None { get; } = new();
 
     /// <summary>Returns the headers of a gRPC call; null if the request is plain HTTP.</summary>
     public RequestHeaders? TryAccept(HeaderField[] fields, ConnectionContext connection)
@@ -280,6 +287,13 @@ internal abstract class GrpcCall(int id, GrpcHeaders headers, StreamTable stream
             Writer.Flush();
         }
     }
+
+    /// <summary>Ends the call with an error once its upload has stalled.</summary>
+    protected void EndIfStalled(Upload upload) => upload.Stalled.Register(() =>
+    {
+        End(RpcErrors.TryTranslate(ChangeErrors.UploadStalled));
+        Cancel();
+    });
 
     /// <summary>Sends the response headers, unless they have been sent.</summary>
     protected void SendStart()

@@ -4,9 +4,9 @@ using Kv.Node.Protocol;
 
 namespace Kv.Node.Api.Grpc;
 
-/// <summary>Limits the memory of the requests that exceed the size of an ordinary one. They are received
-/// and parsed before the permissions for their keys are checked. Thread-safe.</summary>
-/// <param name="bytesMax">The size of all such requests together.</param>
+/// <summary>Limits the requests that exceed the size of an ordinary one. They are received and parsed before
+/// the permissions for their keys are checked.</summary>
+/// <param name="bytesMax">The size of the largest request.</param>
 internal sealed class LargeRequests(int bytesMax)
 {
     /// <summary>Each field can become an object. The largest valid change has fewer.</summary>
@@ -20,8 +20,6 @@ internal sealed class LargeRequests(int bytesMax)
 
     /// <summary>Decoding and replicating a request takes several times its size.</summary>
     private const int MemoryShare = 8;
-
-    private long _reserved;
 
     /// <summary>Base64 and field names make JSON larger than protobuf.</summary>
     public int JsonBytesMax => bytesMax;
@@ -49,19 +47,6 @@ internal sealed class LargeRequests(int bytesMax)
         var left = FieldsMax;
         CountFields(message, type, depth: 0, ref left);
     }
-
-    /// <summary>Reserves memory until <see cref="Release"/> is called.</summary>
-    /// <exception cref="EtcdException">Other requests use the memory.</exception>
-    public void Reserve(int bytes)
-    {
-        if (Interlocked.Add(ref _reserved, bytes) > bytesMax)
-        {
-            Release(bytes);
-            throw EtcdErrors.TooManyRequests;
-        }
-    }
-
-    public void Release(int bytes) => Interlocked.Add(ref _reserved, -bytes);
 
     private static void CountFields(ReadOnlySpan<byte> rest, MessageDescriptor type, int depth, ref int left)
     {

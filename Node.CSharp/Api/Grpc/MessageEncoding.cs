@@ -56,7 +56,14 @@ internal sealed class MessageEncoding(string name, Func<Stream, CompressionMode,
     }
 
     /// <exception cref="RpcException">The data is invalid or the message is too large.</exception>
-    public byte[] Decode(ReadOnlySpan<byte> message, int messageBytesMax)
+    public byte[] Decode(ReadOnlySpan<byte> message, int messageBytesMax) =>
+        TryDecode(message, messageBytesMax) ?? throw GrpcMessage.TooLarge(messageBytesMax);
+
+    /// <summary>Returns true if the decoded message has more bytes than a limit.</summary>
+    /// <exception cref="RpcException">The data is invalid.</exception>
+    public bool Exceeds(ReadOnlySpan<byte> message, int bytesMax) => TryDecode(message, bytesMax) is null;
+
+    private byte[]? TryDecode(ReadOnlySpan<byte> message, int messageBytesMax)
     {
         try
         {
@@ -68,7 +75,7 @@ internal sealed class MessageEncoding(string name, Func<Stream, CompressionMode,
                 decoded.Advance(read);
                 if (decoded.WrittenCount > messageBytesMax)
                 {
-                    throw GrpcMessage.TooLarge(messageBytesMax);
+                    return null;
                 }
             }
 

@@ -34,6 +34,9 @@ internal sealed record RpcInfo(string Service, string Method, AccessRule Access,
     /// depends on the request (<see cref="CallLog"/>).</summary>
     public bool IsRead { get; init; }
 
+    /// <summary>True for the RPC that issues tokens.</summary>
+    public bool IsLogin { get; init; }
+
     /// <summary>True if a call can have a <see cref="CommentHeader"/>.</summary>
     public bool TakesComment { get; init; }
 
@@ -207,7 +210,8 @@ internal sealed class RpcCatalog(
         gate, new(AuthName, "AuthStatus", AccessRule.Open, "/v3/auth/status") { IsRead = true }, auth.StatusAsync);
 
     public UnaryRpc<AuthenticateRequest, AuthenticateResponse> Authenticate { get; } = new(
-        gate, new(AuthName, "Authenticate", AccessRule.Open, "/v3/auth/authenticate"), auth.AuthenticateAsync);
+        gate, new(AuthName, "Authenticate", AccessRule.Open, "/v3/auth/authenticate") { IsLogin = true },
+        auth.AuthenticateAsync);
 
     public UnaryRpc<AuthUserAddRequest, AuthUserAddResponse> UserAdd { get; } = new(
         gate, new(AuthName, "UserAdd", AccessRule.Root, "/v3/auth/user/add"), auth.UserAddAsync);

@@ -86,7 +86,7 @@ internal sealed class Http2Connection
         ReadOnlySpan<(ushort Id, int Value)> all =
         [
             (Id: 0x3, _settings.StreamsMax),
-            (Id: 0x4, Http2Stream.ReceiveWindow),
+            (Id: 0x4, _settings.StreamWindow),
             (Id: 0x6, HeaderDecoder.SizeMax),
         ];
         var payload = new byte[all.Length * SettingBytes];

@@ -17,6 +17,11 @@ internal sealed class Http2Settings
     /// <summary>Maximum number of open streams per connection.</summary>
     public required int StreamsMax { get; init; }
 
+    /// <summary>The bytes that a client may send on a new stream.</summary>
+    public int StreamWindow { get; init; } = Http2Stream.ReceiveWindow;
+
+    public EarlyBytes EarlyBytes { get; init; } = new(long.MaxValue);
+
     /// <summary>Minimum time between a client's pings.</summary>
     public TimeSpan PingMinTime { get; init; }
 

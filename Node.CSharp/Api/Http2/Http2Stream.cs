@@ -6,12 +6,13 @@ namespace Kv.Node.Api.Http2;
 /// <remarks>The connection's reader owns the request. The lock of <see cref="FrameWriter"/> protects the response.</remarks>
 internal abstract class Http2Stream(int id, RequestHeaders headers, StreamTable streams)
 {
-    /// <summary>Maximum number of bytes a client may send on a stream before the window is enlarged again.</summary>
+    /// <summary>The bytes that a client may send ahead on a stream whose request has been admitted.</summary>
     public const int ReceiveWindow = 1 << 20;
 
     /// <summary>Number of processed bytes after which the window is enlarged again.</summary>
     public const int ReturnAt = 16 * 1024;
 
+    private int _receiveWindow = streams.Settings.StreamWindow;
     private int _unreturned;
     private long _bodyBytes;
 
@@ -38,6 +39,9 @@ internal abstract class Http2Stream(int id, RequestHeaders headers, StreamTable 
 
     /// <summary>True if the stream is queued for sending.</summary>
     public bool IsWaiting { get; set; }
+
+    /// <summary>The bytes of the request that count as <see cref="EarlyBytes"/>.</summary>
+    public int HeldBytes { get; set; }
 
     protected RequestHeaders Headers => headers;
 
@@ -86,12 +90,31 @@ internal abstract class Http2Stream(int id, RequestHeaders headers, StreamTable 
 
     /// <summary>Counts received bytes against the flow-control window.</summary>
     /// <returns>False if the client has exceeded the window.</returns>
-    public bool CountReceived(int bytes) => Interlocked.Add(ref _unreturned, bytes) <= ReceiveWindow;
+    public bool CountReceived(int bytes) =>
+        Interlocked.Add(ref _unreturned, bytes) <= Math.Max(_receiveWindow, FrameWriter.WindowAtFirst);
+
+    /// <summary>Lets the client send at full speed, because memory has been reserved for its
+    /// request.</summary>
+    public void Admit()
+    {
+        lock (Writer.Gate)
+        {
+            Streams.TryHold(this, 0, isSmall: true);
+            var growth = ReceiveWindow - _receiveWindow;
+            _receiveWindow = ReceiveWindow;
+            if (growth > 0 && !IsRequestOver && !IsOver)
+            {
+                Writer.GiveBack(Id, growth);
+            }
+        }
+    }
 
     /// <summary>Enlarges the client's window again once enough bytes have been processed.</summary>
     public void GiveBack()
     {
-        if (WantsMore && Volatile.Read(ref _unreturned) >= ReturnAt && Interlocked.Exchange(ref _unreturned, 0) is > 0 and var bytes)
+        if (WantsMore
+            && Volatile.Read(ref _unreturned) >= Math.Min(ReturnAt, _receiveWindow / 2)
+            && Interlocked.Exchange(ref _unreturned, 0) is > 0 and var bytes)
         {
             Writer.GiveBack(Id, bytes);
         }
@@ -113,6 +136,7 @@ internal sealed class StreamTable(Http2Settings settings, FrameWriter writer, Fl
     private readonly Queue<int> _closedOrder = new();
     private readonly TaskCompletionSource _ended = Promise.New();
     private long _window = FrameWriter.WindowAtFirst;
+    private long _heldBytes;
     private int _last;
     private int _lastForgotten;
 
@@ -151,6 +175,27 @@ internal sealed class StreamTable(Http2Settings settings, FrameWriter writer, Fl
             stream.Window = _window;
             return true;
         }
+    }
+
+    /// <summary>Sets the <see cref="Http2Stream.HeldBytes"/> of a stream, until it is closed.</summary>
+    /// <returns>False if too many requests are incomplete or waiting, so this one must be refused.</returns>
+    public bool TryHold(Http2Stream stream, int bytes, bool isSmall)
+    {
+        lock (writer.Gate)
+        {
+            var held = stream.IsOver ? 0 : bytes;
+            var total = _heldBytes - stream.HeldBytes + held;
+            var growth = CountedPart(total) - CountedPart(_heldBytes);
+            if (growth != 0 && !settings.EarlyBytes.TryAdd(growth, isSmall))
+            {
+                return false;
+            }
+
+            (_heldBytes, stream.HeldBytes) = (total, held);
+            return true;
+        }
+
+        static long CountedPart(long total) => Math.Max(0, total - EarlyBytes.PerConnection);
     }
 
     /// <summary>Resets a new stream whose headers are not a valid request.</summary>
@@ -379,6 +424,11 @@ internal sealed class StreamTable(Http2Settings settings, FrameWriter writer, Fl
         if (_open.Remove(stream.Id))
         {
             stream.IsOver = true;
+            if (stream.HeldBytes > 0)
+            {
+                TryHold(stream, 0, isSmall: true);
+            }
+
             stream.DropResponse();
             EndIfDone();
         }

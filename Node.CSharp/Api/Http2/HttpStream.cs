@@ -27,6 +27,8 @@ internal sealed class HttpStream(int id, RequestHeaders headers, StreamTable str
     private ReadOnlyMemory<byte> _data;
     private TaskCompletionSource? _sent;
     private long _unread;
+    private long _received;
+    private volatile bool _isAdmitted;
 
     public override bool HasMore => _sent is not null && !IsOver;
 
@@ -38,6 +40,14 @@ internal sealed class HttpStream(int id, RequestHeaders headers, StreamTable str
 
     public override void Take(ReadOnlySpan<byte> data, bool isLast)
     {
+        _received += data.Length;
+        if (!_isAdmitted && !TryHold(data.Length, isLast))
+        {
+            Streams.Reset(this, Http2Error.EnhanceYourCalm);
+            Cancel();
+            return;
+        }
+
         if (!data.IsEmpty)
         {
             Interlocked.Add(ref _unread, data.Length);
@@ -57,6 +67,17 @@ internal sealed class HttpStream(int id, RequestHeaders headers, StreamTable str
         if (Interlocked.Add(ref _unread, -bytes) == 0)
         {
             GiveBack();
+        }
+    }
+
+    /// <summary>Called when the handler reads a body of limited size that is not small. It has then reserved
+    /// the memory for that body.</summary>
+    public void NoteAdmission()
+    {
+        if (!_isAdmitted)
+        {
+            _isAdmitted = true;
+            Admit();
         }
     }
 
@@ -138,6 +159,15 @@ internal sealed class HttpStream(int id, RequestHeaders headers, StreamTable str
         _data = default;
         _sent?.SetCanceled();
         _sent = null;
+    }
+
+    /// <summary>The handler reads a small part without an admission, so that part also counts.</summary>
+    private bool TryHold(int arriving, bool isLast)
+    {
+        var isSmall = (Headers.ContentLength ?? _received) <= EarlyBytes.SmallBytes;
+        var held = Math.Max(
+            Volatile.Read(ref _unread) + arriving, Math.Min(_received, EarlyBytes.SmallBytes));
+        return (isSmall && isLast) || Streams.TryHold(this, (int)held, isSmall);
     }
 
     private async Task ServeAsync()
@@ -295,6 +325,11 @@ internal sealed class HttpStreamBody(HttpStream stream, Stream content, long? le
 
         var read = await content.ReadAsync(buffer, cancellationToken);
         _read += read;
+        if (_read > EarlyBytes.SmallBytes && MaxRequestBodySize is not null)
+        {
+            stream.NoteAdmission();
+        }
+
         stream.CountRead(read);
         return _read > MaxRequestBodySize ? throw TooLarge() : read;
     }

@@ -5,11 +5,11 @@ namespace Kv.Node.Api.Json;
 
 /// <summary>Exchanges JSON values over plain HTTP. The request body contains consecutive values; each response is a
 /// line.</summary>
-internal sealed class HttpExchange(HttpContext context, int valueBytesMax) : IJsonExchange
+internal sealed class HttpExchange(HttpContext context, JsonFrames requests) : IJsonExchange
 {
     private readonly HttpResponse _response = context.Response;
 
-    public JsonFrames Requests { get; } = new(context.Request.BodyReader, valueBytesMax);
+    public JsonFrames Requests => requests;
 
     public async Task WriteAsync(ReadOnlyMemory<byte> piece, bool isLast, CancellationToken token)
     {

@@ -3,6 +3,7 @@ using System.IO.Pipelines;
 using Google.Protobuf;
 using Grpc.Core;
 using Kv.Node.Api.Auth;
+using Kv.Node.Api.Budgets;
 using Kv.Node.Api.Grpc;
 using Kv.Node.Net;
 using Kv.Node.Options;
@@ -18,6 +19,7 @@ internal sealed partial class JsonGateway(
     RpcCatalog rpcs,
     StreamCatalog streams,
     NodeOptions options,
+    RequestIntake intake,
     BackgroundThreads large,
     ILogger<JsonGateway> logger)
 {
@@ -31,12 +33,14 @@ internal sealed partial class JsonGateway(
 
     private readonly IReadOnlyDictionary<string, StreamRpc> _streams = streams.All.SelectMany(static rpc => rpc.Info.JsonPaths, static (rpc, path) => (path, rpc)).ToDictionary();
 
-    /// <summary>Base64 and field names make the JSON larger than the protobuf message.</summary>
-    private readonly int _bodyBytesMax = 2 * GrpcMessage.ReceiveBytesMax(options);
+    private readonly int _bodyBytesMax = BodyBytesMax(options);
 
     /// <summary>Serves the requests of one stream or WebSocket.</summary>
     /// <exception cref="RpcException">The stream ended with an error.</exception>
     private delegate Task Exchange(IJsonExchange exchange, JsonMessages messages, CallOrigin origin, CancellationToken token);
+
+    /// <summary>Base64 and field names make the JSON larger than the protobuf message.</summary>
+    public static int BodyBytesMax(NodeOptions options) => 2 * GrpcMessage.ReceiveBytesMax(options);
 
     /// <param name="path">The path, in which <c>/v3beta/</c> has been rewritten.</param>
     public Task ServeAsync(HttpContext context, string path)
@@ -50,7 +54,8 @@ internal sealed partial class JsonGateway(
 
         if (context.WebSockets.IsWebSocketRequest)
         {
-            return ServeSocketAsync(context, stream is null ? Once(rpc!) : Many(stream));
+            return ServeSocketAsync(
+                context, stream?.Info ?? rpc!.Info, stream is null ? Once(rpc!) : Many(stream));
         }
 
         if (!HttpMethods.IsPost(context.Request.Method))
@@ -63,10 +68,19 @@ internal sealed partial class JsonGateway(
         // Kestrel's limit is higher than ours, so that moderately oversized bodies get etcd's error message.
         var bytesMax = Math.Max(_bodyBytesMax, rpc?.Info.Large?.JsonBytesMax ?? 0);
         BodyLimit.Set(context, stream is null ? 2L * bytesMax : null);
-        return stream is null
-            ? ServeUnaryAsync(context, rpc!)
-            : ServeStreamAsync(context, Many(stream), new HttpExchange(context, _bodyBytesMax), context.RequestAborted);
+        if (stream is null)
+        {
+            return ServeUnaryAsync(context, rpc!);
+        }
+
+        UploadStream.Of(context)?.Uninstall();
+        var exchange = new HttpExchange(context, FramesOf(context, stream.Info, context.Request.BodyReader));
+        return ServeStreamAsync(context, Many(stream), exchange, context.RequestAborted);
     }
+
+    private JsonFrames FramesOf(HttpContext context, RpcInfo rpc, PipeReader body) => new(
+        body, _bodyBytesMax,
+        token => intake.AdmitAsync(CallOrigin.OfGateway(context), rpc, _bodyBytesMax, token));
 
     private async Task ServeUnaryAsync(HttpContext context, UnaryRpc rpc)
     {
@@ -76,7 +90,7 @@ internal sealed partial class JsonGateway(
             // An error between reading and parsing the body would leave the read open, which closes the connection.
             var origin = OriginOf(context, recipient);
             var reader = context.Request.BodyReader;
-            var read = await ReadBodyAsync(reader, context.RequestAborted);
+            var read = await ReadBodyAsync(context, rpc.Info, reader);
             var response = read is { } body
                 ? await rpc.InvokeAsync(
                     request => Fill(request, reader, body, rpc), origin, context.RequestAborted)
@@ -116,10 +130,11 @@ internal sealed partial class JsonGateway(
         };
     }
 
-    private async Task ServeSocketAsync(HttpContext context, Exchange serve)
+    private async Task ServeSocketAsync(HttpContext context, RpcInfo rpc, Exchange serve)
     {
         BodyLimit.Set(context, null);
-        await using var socket = await SocketExchange.AcceptAsync(context, _bodyBytesMax);
+        await using var socket = await SocketExchange.AcceptAsync(
+            context, body => FramesOf(context, rpc, body));
         await ServeStreamAsync(context, serve, socket, socket.Gone);
     }
 
@@ -127,6 +142,7 @@ internal sealed partial class JsonGateway(
         HttpContext context, Exchange serve, IJsonExchange exchange, CancellationToken token)
     {
         using var recipient = new HttpRecipient(context);
+        using var requests = exchange.Requests;
         var messages = new JsonMessages(exchange, recipient);
         try
         {
@@ -168,6 +184,8 @@ internal sealed partial class JsonGateway(
             await exchange.Requests.ReadAsync(value => body = value.ToArray(), token);
             var response = await rpc.InvokeAsync(
                 request => ProtoJsonReader.Read(new ReadOnlySequence<byte>(body), request), origin, token);
+            body = [];
+            exchange.Requests.Release();
             await messages.WriteAsync(response, name: null, token);
         }
         catch (ProtoJsonException e)
@@ -207,8 +225,26 @@ internal sealed partial class JsonGateway(
 
     /// <summary>Returns the whole body, examined but not consumed: the reader keeps it until it is parsed.</summary>
     /// <returns>Null if the body exceeds the ordinary size.</returns>
-    private async ValueTask<ReadOnlySequence<byte>?> ReadBodyAsync(PipeReader body, CancellationToken token)
+    private async ValueTask<ReadOnlySequence<byte>?> ReadBodyAsync(
+        HttpContext context, RpcInfo rpc, PipeReader body)
     {
+        var (length, token) = (context.Request.ContentLength, context.RequestAborted);
+        if (length > _bodyBytesMax)
+        {
+            return null;
+        }
+
+        if (UploadStream.Of(context) is { } upload)
+        {
+            if (rpc.IsLogin)
+            {
+                upload.IdentifySender = static () => new(Sender.Login);
+            }
+
+            // A read would also wait, but would hold a buffer during that time.
+            await upload.ReserveAsync(length ?? 0, token);
+        }
+
         while (true)
         {
             var read = await body.ReadAsync(token);
@@ -235,8 +271,8 @@ internal sealed partial class JsonGateway(
         }
 
         var gone = context.RequestAborted;
-        using var body = await LargeJson.ReadAsync(
-            context.Request, budget, () => rpc.RequireLoginAsync(origin, gone), gone);
+        var body = await LargeJson.ReadAsync(
+            context, budget, () => rpc.RequireLoginAsync(origin, gone), gone);
         // Parsing takes long, so it leaves the thread that reads the sockets.
         return await Task.Run(() => rpc.InvokeAsync(request => LargeJson.Parse(body, request), origin, gone));
     }

@@ -23,6 +23,10 @@ internal sealed class JsonMessages(IJsonExchange exchange, HttpRecipient recipie
         {
             throw JsonErrors.Malformed(e);
         }
+        finally
+        {
+            exchange.Requests.Release();
+        }
     }
 
     public Task WriteAsync(IMessage message, bool isFollowed, CancellationToken token) => WriteAsync(message, "result", token);

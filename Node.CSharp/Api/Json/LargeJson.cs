@@ -1,6 +1,7 @@
 using System.Buffers;
 using Google.Protobuf;
 using Grpc.Core;
+using Kv.Node.Api.Budgets;
 using Kv.Node.Api.Grpc;
 using Kv.Node.Protocol;
 
@@ -13,64 +14,63 @@ internal static class LargeJson
 
     /// <param name="requireLogin">Runs before any memory is reserved.</param>
     /// <exception cref="RpcException">The body is too large, or the caller was refused.</exception>
-    /// <exception cref="EtcdException">Other requests use the memory, or the upload has stalled.</exception>
-    public static async Task<LargeRequest> ReadAsync(
-        HttpRequest request, LargeRequests budget, Func<Task> requireLogin, CancellationToken token)
+    /// <exception cref="EtcdException">Other requests keep the memory, or the upload has stalled.</exception>
+    public static async Task<RequestBytes> ReadAsync(
+        HttpContext context, LargeRequests limits, Func<Task> requireLogin, CancellationToken token)
     {
-        var capacity = request.ContentLength ?? budget.JsonBytesMax;
-        if (capacity > budget.JsonBytesMax)
+        var capacity = context.Request.ContentLength ?? limits.JsonBytesMax;
+        if (capacity > limits.JsonBytesMax)
         {
-            throw GrpcMessage.TooLarge(budget.JsonBytesMax);
+            throw GrpcMessage.TooLarge(limits.JsonBytesMax);
         }
 
-        await using var upload = new UploadStream(request);
-        LargeRequest body;
+        var upload = UploadStream.Of(context)!;
         try
         {
             await requireLogin();
-            body = new LargeRequest(budget, (int)capacity);
+            await upload.ReserveAsync(capacity, token);
         }
         catch (Exception refusal) when (refusal is RpcException or EtcdException)
         {
             // Many clients read the response only after they have sent everything. If the connection closed
             // before that, they would not learn that a new login or another member helps.
-            await upload.CopyToAsync(Stream.Null, PieceBytes, token);
+            await upload.DiscardAsync(token);
             throw;
         }
 
-        try
+        var body = new RequestBytes();
+        body.Reserve((int)capacity);
+        await using var content = context.Request.BodyReader.AsStream(leaveOpen: true);
+        var piece = new byte[PieceBytes];
+        while (await content.ReadAsync(piece, token) is > 0 and var count)
         {
-            var piece = new byte[PieceBytes];
-            while (await upload.ReadAsync(piece, token) is > 0 and var count)
+            if (body.Length + count > capacity)
             {
-                if (!body.TryAppend(piece.AsSpan(0, count)))
-                {
-                    throw GrpcMessage.TooLarge(budget.JsonBytesMax);
-                }
+                throw GrpcMessage.TooLarge(limits.JsonBytesMax);
             }
 
-            return body;
+            body.Append(piece.AsSpan(0, count));
         }
-        catch
-        {
-            body.Dispose();
-            throw;
-        }
+
+        return body;
     }
 
     /// <exception cref="RpcException">The body is malformed.</exception>
     /// <exception cref="EtcdException">The body has too many objects.</exception>
-    public static void Parse(LargeRequest body, IMessage request)
+    public static void Parse(RequestBytes body, IMessage request)
     {
-        var bytes = body.Take();
-        LargeRequests.RequireFewObjects(bytes);
         try
         {
-            ProtoJsonReader.Read(new ReadOnlySequence<byte>(bytes), request);
+            LargeRequests.RequireFewObjects(body.Span);
+            ProtoJsonReader.Read(new ReadOnlySequence<byte>(body.Segment), request);
         }
         catch (ProtoJsonException e)
         {
             throw JsonErrors.Malformed(e);
+        }
+        finally
+        {
+            body.Clear();
         }
     }
 }

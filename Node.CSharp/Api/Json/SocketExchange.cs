@@ -1,6 +1,7 @@
 using System.IO.Pipelines;
 using System.Net.WebSockets;
 using Grpc.Core;
+using Kv.Node.Api.Budgets;
 
 namespace Kv.Node.Api.Json;
 
@@ -18,17 +19,21 @@ internal sealed class SocketExchange : IJsonExchange, IAsyncDisposable
     private static readonly TimeSpan ShortTimeout = TimeSpan.FromSeconds(2);
 
     private readonly WebSocket _socket;
-    private readonly Pipe _incoming = new();
+    private readonly Pipe _incoming = new(new PipeOptions(
+        pauseWriterThreshold: RequestBudget.SmallBytes, resumeWriterThreshold: RequestBudget.SmallBytes / 2));
+
     private readonly CancellationTokenSource _gone;
     private readonly Task _receiving;
 
     private readonly CancellationToken _stopping;
 
-    private SocketExchange(WebSocket socket, int valueBytesMax, CancellationToken aborted, CancellationToken stopping)
+    private SocketExchange(
+        WebSocket socket, Func<PipeReader, JsonFrames> split, CancellationToken aborted,
+        CancellationToken stopping)
     {
         (_socket, _stopping) = (socket, stopping);
         _gone = CancellationTokenSource.CreateLinkedTokenSource(aborted);
-        Requests = new JsonFrames(_incoming.Reader, valueBytesMax);
+        Requests = split(_incoming.Reader);
         _receiving = ReceiveAsync(aborted);
     }
 
@@ -39,7 +44,8 @@ internal sealed class SocketExchange : IJsonExchange, IAsyncDisposable
 
     /// <summary>Accepts the upgrade. Browsers cannot set headers for WebSockets, so the client can pass a token as the second of
     /// two subprotocols, after <c>bearer</c>. It is then copied to the usual header.</summary>
-    public static async Task<SocketExchange> AcceptAsync(HttpContext context, int valueBytesMax)
+    public static async Task<SocketExchange> AcceptAsync(
+        HttpContext context, Func<PipeReader, JsonFrames> split)
     {
         string? protocol = null;
         if (context.WebSockets.WebSocketRequestedProtocols is [var scheme, var token, ..]
@@ -51,7 +57,7 @@ internal sealed class SocketExchange : IJsonExchange, IAsyncDisposable
 
         var socket = await context.WebSockets.AcceptWebSocketAsync(protocol);
         var stopping = context.RequestServices.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping;
-        return new SocketExchange(socket, valueBytesMax, context.RequestAborted, stopping);
+        return new SocketExchange(socket, split, context.RequestAborted, stopping);
     }
 
     public async Task WriteAsync(ReadOnlyMemory<byte> piece, bool isLast, CancellationToken token)
@@ -75,6 +81,8 @@ internal sealed class SocketExchange : IJsonExchange, IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
+        // Frees an incomplete value, whose claim has ended.
+        await _incoming.Reader.CompleteAsync();
         using var timeLimit = new CancellationTokenSource(CloseTimeout);
         await using var ending = Shorten(timeLimit, _stopping);
         try
@@ -113,10 +121,8 @@ internal sealed class SocketExchange : IJsonExchange, IAsyncDisposable
                 }
 
                 _incoming.Writer.Advance(received.Count);
-                if ((await _incoming.Writer.FlushAsync(aborted)).IsCompleted)
-                {
-                    return;
-                }
+                // After the end of the exchange, this discards the data until the closing handshake.
+                await _incoming.Writer.FlushAsync(aborted);
             }
         }
         catch (Exception e) when (e is WebSocketException or OperationCanceledException)

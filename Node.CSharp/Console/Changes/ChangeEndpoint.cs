@@ -37,13 +37,12 @@ internal sealed class ChangeEndpoint(
     /// <summary>Returns the keys of the file in the request's body.</summary>
     public Task ReadFileAsync(HttpContext context) => RespondAsync(context, BodyBytesMax, async stop =>
     {
+        using var content = new MemoryStream();
+        await context.Request.Body.CopyToAsync(content, stop);
+        content.Position = 0;
         await _turn.TakeAsync(stop);
         try
         {
-            using var content = new MemoryStream();
-            await using var upload = new UploadStream(context.Request);
-            await upload.CopyToAsync(content, stop);
-            content.Position = 0;
             var file = await Task.Run(() => new ConsoleExportFile().Read(content), stop);
             context.Response.ContentType = JsonErrors.ContentType;
             var type = ChangeJson.Default.ImportedFile;
@@ -104,18 +103,12 @@ internal sealed class ChangeEndpoint(
         }
     }
 
-    private static async Task<ChangeOrder> ReadAsync(HttpContext context, CancellationToken stop)
-    {
-        await using var upload = new UploadStream(context.Request);
-        return await JsonSerializer.DeserializeAsync(upload, ChangeJson.Default.ChangeOrder, stop)
-            ?? throw new JsonException("expected a change");
-    }
-
     private async Task<string> AnswerAsync(HttpContext context, bool writes, CancellationToken stop)
     {
-        var isSmall = context.Request.ContentLength <= SmallBodyBytesMax;
-        var order = isSmall ? await ReadAsync(context, stop) : null;
-        if (order is { Action: ChangeAction.Write })
+        var body = context.Request.Body;
+        var order = await JsonSerializer.DeserializeAsync(body, ChangeJson.Default.ChangeOrder, stop)
+            ?? throw new JsonException("expected a change");
+        if (order.Action == ChangeAction.Write && context.Request.ContentLength <= SmallBodyBytesMax)
         {
             return await RunAsync(context, order, writes, stop);
         }
@@ -123,7 +116,6 @@ internal sealed class ChangeEndpoint(
         await _turn.TakeAsync(stop);
         try
         {
-            order ??= await ReadAsync(context, stop);
             // Planning takes long, so it leaves the thread that reads the sockets.
             return await Task.Run(() => RunAsync(context, order, writes, stop), stop);
         }

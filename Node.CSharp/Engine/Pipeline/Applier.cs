@@ -19,7 +19,7 @@ internal sealed class Applier(NodeContext node, StoreState initial, Mailbox mail
     /// of a second here: a healthy follower can fall that far behind when it gets no CPU time.</summary>
     private const int BacklogEntriesMax = 50_000;
 
-    private const long BacklogBytesMax = 256L << 20;
+    private static readonly long BacklogBytesMax = ProcessMemory.Fit(256L << 20, share: 4);
 
     private static readonly BatchLimit Batch = new(Bytes: 16L << 20);
 

@@ -20,11 +20,15 @@ internal sealed class ProposalTable
     /// small enough that several processors share the callers of a large batch.</summary>
     private const int GroupMax = 64;
 
+    /// <summary>Only the number limits proposals up to this size.</summary>
+    private const int TinyBytes = 1 << 10;
+
     private readonly ConcurrentDictionary<ulong, PendingProposal> _pending = new();
     private readonly TimeProvider _clock;
     private readonly TimeSpan _timeout;
     private ulong _counter;
     private int _count;
+    private long _bytes;
     private long _failed;
 
     /// <param name="timeout">Maximum waiting time.</param>
@@ -39,6 +43,9 @@ internal sealed class ProposalTable
         _counter = BinaryPrimitives.ReadUInt64LittleEndian(start);
     }
 
+    /// <summary>Maximum size of the waiting proposals together. A single one may be larger.</summary>
+    public long BytesMax { get; init; } = ProcessMemory.Fit(512L << 20, share: 6);
+
     /// <summary>Number of waiting proposals.</summary>
     public int Count => Volatile.Read(ref _count);
 
@@ -52,9 +59,16 @@ internal sealed class ProposalTable
     /// <param name="caller">The caller's deadline, which is limited to the request timeout.</param>
     /// <param name="id">The request id that the outcome will carry.</param>
     /// <param name="transfer">Extends the request timeout for a large proposal.</param>
+    /// <param name="bytes">The size of the command.</param>
     /// <exception cref="EtcdException">Too many proposals are waiting.</exception>
-    public PendingProposal Open(CallToken caller, out ulong id, TimeSpan transfer = default)
+    public PendingProposal Open(CallToken caller, out ulong id, TimeSpan transfer = default, int bytes = 0)
     {
+        var counted = bytes > TinyBytes ? bytes : 0;
+        if (counted > 0 && Volatile.Read(ref _bytes) >= BytesMax)
+        {
+            throw EtcdErrors.TooManyRequests;
+        }
+
         if (Interlocked.Increment(ref _count) > PendingMax)
         {
             Interlocked.Decrement(ref _count);
@@ -70,6 +84,8 @@ internal sealed class ProposalTable
 
         var pending = PendingProposal.Rent();
         pending.Caller = caller.Within(_timeout + transfer, _clock);
+        pending.Bytes = counted;
+        AddBytes(counted);
         _pending[id] = pending;
         return pending;
     }
@@ -165,7 +181,16 @@ internal sealed class ProposalTable
         }
 
         Interlocked.Decrement(ref _count);
+        AddBytes(-pending.Bytes);
         return pending;
+    }
+
+    private void AddBytes(int bytes)
+    {
+        if (bytes != 0)
+        {
+            Interlocked.Add(ref _bytes, bytes);
+        }
     }
 }
 
@@ -180,6 +205,9 @@ internal sealed class PendingProposal : IValueTaskSource<Outcome>
 
     /// <summary>The caller's deadline and cancellation.</summary>
     public CallToken Caller { get; set; }
+
+    /// <summary>The bytes that count toward <see cref="ProposalTable.BytesMax"/>.</summary>
+    public int Bytes { get; set; }
 
     public ValueTask<Outcome> Task => new(this, _core.Version);
 

@@ -387,7 +387,8 @@ internal sealed class ReplicatedStore(
             throw EtcdErrors.TooManyRequests;
         }
 
-        var pending = proposals.Open(token, out var id, TransferTimeOf(command));
+        var pending = proposals.Open(
+            token, out var id, TransferTimeOf(command), CommandCodec.SizeOf(command));
         var task = pending.Task;
         if (Encode(id, command, caller) is not { } payload)
         {

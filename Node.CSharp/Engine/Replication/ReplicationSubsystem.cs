@@ -117,8 +117,8 @@ internal sealed class ReplicationSubsystem
             LogNamesMembers = _node.Policy.For(state).LogNamesMembers,
             TailEntriesMax = _node.Options.SnapshotCatchUpEntries,
         };
-        var memory = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
-        options.TailBytesMax = (int)Math.Min(options.TailBytesMax, memory / TailShare);
+        options.TailBytesMax = (int)ProcessMemory.Fit(options.TailBytesMax, TailShare);
+        options.UncommittedBytesMax = (int)ProcessMemory.Fit(options.UncommittedBytesMax, share: 4);
         return options;
     }
 

@@ -25,6 +25,10 @@ internal sealed class ValueMover(NodeContext node, ValueDirectory values, ValueC
     /// <summary>True if the disk is so slow or full that further large values could use up the memory.</summary>
     public bool IsBehind => Volatile.Read(ref _newBytes) > _options.BacklogBytes;
 
+    /// <summary>True if further large values should wait, so that they need not be rejected.</summary>
+    public bool IsLagging =>
+        Volatile.Read(ref _newBytes) > Math.Max(_options.BacklogBytes / 4, 2 * _options.StepBytes);
+
     /// <summary>Total size of the values that have moved to files.</summary>
     public long MovedBytes => _writer.ValueBytes;
 

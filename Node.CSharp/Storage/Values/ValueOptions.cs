@@ -1,6 +1,7 @@
 using Kv.Core.Apply;
 using Kv.Core.Mvcc;
 using Kv.Node.Options;
+using Kv.Node.Platform;
 
 namespace Kv.Node.Storage.Values;
 
@@ -29,16 +30,17 @@ internal sealed record ValueOptions
     public long CleanBytes { get; init; } = 64 << 10;
 
     /// <summary>If values of this total size are waiting for the disk, further large ones are rejected.</summary>
-    public long BacklogBytes { get; init; } = Math.Max(256L << 20, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 6);
+    public long BacklogBytes { get; init; } =
+        Math.Max(ProcessMemory.Fit(256L << 20, share: 4), ProcessMemory.AvailableBytes / 6);
 
     /// <summary>Minimum time between the snapshots that are taken only to free space.</summary>
     public TimeSpan ReleaseInterval { get; init; } = StorageTuning.Default.ValueReleaseInterval;
 
     public static ValueOptions Of(StorageTuning tuning) => new()
     {
-        ReplayBytes = tuning.ReplayBytes,
+        ReplayBytes = ProcessMemory.Fit(tuning.ReplayBytes, share: 4),
         FileBytes = tuning.ValueFileBytes,
-        FreshBytes = tuning.ValueMemoryBytes,
+        FreshBytes = ProcessMemory.Fit(tuning.ValueMemoryBytes, share: 16),
         StepBytes = tuning.ValueBatchBytes,
         WasteBytes = tuning.ValueWasteBytes,
         ReleaseInterval = tuning.ValueReleaseInterval,

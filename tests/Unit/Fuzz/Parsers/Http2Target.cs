@@ -85,7 +85,8 @@ internal sealed class Http2Target() : Target("http2")
         {
             Serve = AnswerAsync,
             BodyBytesMax = 100,
-            TryAccept = new GrpcRoutes([new StubRpc(StubRpc.Echo)], [new StubStreamRpc()], messageBytesMax: 100).TryAccept,
+            TryAccept = new GrpcRoutes(
+                [new StubRpc(StubRpc.Echo)], [new StubStreamRpc()], TestIntake.Of(100)).TryAccept,
             StreamsMax = 3,
             PingMinTime = TimeSpan.FromSeconds(1),
             Clock = new FakeTimeProvider(),

@@ -34,7 +34,7 @@ internal sealed class JsonFramesTarget() : Target("json-frames")
 
     private static List<string> Read(IEnumerable<ReadOnlyMemory<byte>> pieces)
     {
-        var frames = new JsonFrames(Pieces.Reader(pieces), ValueBytesMax);
+        using var frames = TestIntake.Frames(Pieces.Reader(pieces), ValueBytesMax);
         var values = new List<string>();
         try
         {

@@ -1,4 +1,4 @@
-using Kv.Node.Api.Grpc;
+using Kv.Node.Api.Budgets;
 using Xunit;
 
 namespace Kv.Node.Tests.Changes;

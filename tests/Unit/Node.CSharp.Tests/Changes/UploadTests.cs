@@ -48,11 +48,12 @@ public sealed class UploadTests
     [Fact]
     public async Task A_stalled_upload_ends_in_gRPC_in_JSON_and_in_the_console()
     {
-        // An upload of unknown length takes all memory for large requests, so gRPC needs its own node.
+        // An upload of unknown length takes all memory for large requests, so each needs its own node.
         await using var other = await RunningNode.StartAsync();
+        await using var third = await RunningNode.StartAsync();
         await using var node = await RunningNode.StartAsync();
         using var json = await BeginJsonAsync(node, "/v3/changes/apply", StartBytes);
-        using var console = await BeginJsonAsync(node, "/console/api/preview", StartBytes);
+        using var console = await BeginJsonAsync(third, "/console/api/preview", StartBytes);
 
         var errors = await Task.WhenAll(StallGrpcAsync(other), ReadErrorAsync(json), ReadErrorAsync(console));
 

@@ -28,6 +28,18 @@ public sealed class ProposalTableTests
     }
 
     [Fact]
+    public void Proposals_that_fill_the_memory_leave_room_only_for_tiny_ones()
+    {
+        var table = new ProposalTable(HostServices.OfProcess, Timeout) { BytesMax = 10_000 };
+        table.Open(default, out var first, bytes: 20_000);
+
+        Assert.Throws<EtcdException>(() => table.Open(default, out _, bytes: 2_000));
+        table.Open(default, out _, bytes: 100);
+        table.Fail(first, EtcdErrors.Stopped);
+        table.Open(default, out _, bytes: 2_000);
+    }
+
+    [Fact]
     public void Members_and_restarts_that_begin_at_the_same_moment_share_no_id()
     {
         var clock = new FakeTimeProvider(DateTimeOffset.UnixEpoch);

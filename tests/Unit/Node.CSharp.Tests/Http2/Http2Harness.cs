@@ -31,6 +31,12 @@ internal sealed record Http2Server
 
     public long? BodyBytesMax { get; init; }
 
+    public RequestIntake Intake { get; init; } = TestIntake.Of(Http2Harness.MessageBytesMax);
+
+    public int StreamWindow { get; init; } = Http2Stream.ReceiveWindow;
+
+    public EarlyBytes EarlyBytes { get; init; } = new(long.MaxValue);
+
     public int StreamsMax { get; init; } = 1_000;
 
     public TimeSpan PingMinTime { get; init; }
@@ -87,7 +93,10 @@ internal sealed class Http2Harness : IAsyncDisposable, IConnectionLifetimeNotifi
             Serve = server.Http,
             BodyBytesMax = server.BodyBytesMax,
             TryAccept = new GrpcRoutes(
-                [new StubRpc(server.Unary, server.UnaryHeld)], [new StubStreamRpc(server.Stream)], MessageBytesMax).TryAccept,
+                [new StubRpc(server.Unary, server.UnaryHeld)], [new StubStreamRpc(server.Stream)],
+                server.Intake).TryAccept,
+            StreamWindow = server.StreamWindow,
+            EarlyBytes = server.EarlyBytes,
             StreamsMax = server.StreamsMax,
             PingMinTime = server.PingMinTime,
             KeepAliveInterval = server.KeepAliveInterval,

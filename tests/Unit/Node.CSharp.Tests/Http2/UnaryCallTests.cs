@@ -144,7 +144,8 @@ public sealed class UnaryCallTests
     public async Task A_message_that_is_too_large_is_refused_before_it_is_complete()
     {
         await using var client = await Http2Harness.StartAsync();
-        var part = FrameBytes.Of(FrameType.Data, FrameFlags.None, 1, new byte[Frame.LengthMax]);
+        var start = FrameBytes.Message(new byte[30 * Frame.LengthMax])[..Frame.LengthMax];
+        var part = FrameBytes.Of(FrameType.Data, FrameFlags.None, 1, start);
         await client.SendAsync(FrameBytes.Of(FrameType.Headers, FrameFlags.EndHeaders, 1, FrameBytes.CallBlock));
         await client.SendAsync([.. Enumerable.Repeat(part, 20)]);
 
@@ -162,9 +163,10 @@ public sealed class UnaryCallTests
     public async Task A_client_gets_back_the_room_that_a_request_took()
     {
         await using var client = await Http2Harness.StartAsync();
+        var start = FrameBytes.Message(new byte[3 * Frame.LengthMax])[..(Frame.LengthMax - 1)];
         await client.SendAsync(
             FrameBytes.Of(FrameType.Headers, FrameFlags.EndHeaders, 1, FrameBytes.CallBlock),
-            FrameBytes.Of(FrameType.Data, FrameFlags.Padded, 1, [250, .. new byte[Frame.LengthMax - 1]]),
+            FrameBytes.Of(FrameType.Data, FrameFlags.Padded, 1, [250, .. start]),
             FrameBytes.Of(FrameType.Data, FrameFlags.Padded, 1, [250, .. new byte[Frame.LengthMax - 1]]));
         var frames = await client.TakeAllAsync();
         Assert.Equal(2 * Frame.LengthMax, Http2Harness.Returned(frames, 0));

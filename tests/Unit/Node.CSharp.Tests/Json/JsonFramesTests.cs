@@ -43,7 +43,8 @@ public sealed class JsonFramesTests
         await pipe.Writer.WriteAsync("{\"a\":1}"u8.ToArray());
         var text = "";
 
-        Assert.True(await new JsonFrames(pipe.Reader, 100).ReadAsync(bytes => text = Text(bytes), CancellationToken.None));
+        var frames = TestIntake.Frames(pipe.Reader, 100);
+        Assert.True(await frames.ReadAsync(bytes => text = Text(bytes), CancellationToken.None));
         Assert.Equal("{\"a\":1}", text);
     }
 
@@ -82,7 +83,7 @@ public sealed class JsonFramesTests
 
     private static async Task<List<string>> ReadAllAsync(PipeReader reader)
     {
-        var frames = new JsonFrames(reader, bytesMax: 100);
+        var frames = TestIntake.Frames(reader, bytesMax: 100);
         var values = new List<string>();
         while (await frames.ReadAsync(bytes => values.Add(Text(bytes)), CancellationToken.None))
         {

@@ -183,7 +183,7 @@ public sealed class ProtocolSplitTests
             {
                 PeekTimeout = peekTimeout ?? TimeSpan.FromSeconds(30),
                 UndecidedMax = undecidedMax ?? 100,
-                Http2 = ClientApi.NewHttp2(new NodeOptions(), new NodeMetrics(), serve, NullLogger.Instance, [], []),
+                Http2 = ClientApi.NewHttp2(new NodeOptions(), new NodeMetrics(), serve, NullLogger.Instance),
             };
             var builder = WebApplication.CreateSlimBuilder();
             builder.Logging.ClearProviders();

@@ -1,6 +1,6 @@
 using Kv.Node.Protocol;
 
-namespace Kv.Node.Api.Grpc;
+namespace Kv.Node.Api.Budgets;
 
 /// <summary>Decides when an upload has stalled: once it is <see cref="DelayMax"/> behind the minimum speed.
 /// A fast start earns no time for later, and single bytes do not keep an upload alive.</summary>
