@@ -202,11 +202,12 @@ internal static class NodeHost
         return 0;
     }
 
-    /// <summary>A member that has chosen its name keeps it, also after its address has changed.</summary>
+    /// <summary>A member without --name keeps its name, also after its address has changed, or after the
+    /// discovery token has been removed from its settings.</summary>
     private static NodeOptions WithStoredName(NodeOptions options, NodeStorage storage)
     {
         var stored = storage.State.Members.FirstOrDefault(member => member.Id == storage.Identity.MemberId);
-        return options.HasChosenName && stored?.Name is { Length: > 0 } name
+        return !options.IsNameGiven && stored?.Name is { Length: > 0 } name
             ? options with { Name = name }
             : options;
     }

@@ -48,8 +48,8 @@ internal sealed record NodeOptions
     /// <summary>The host of a node with --join if no setting names it; otherwise null.</summary>
     public Uri? DerivedHost { get; init; }
 
-    /// <summary>True for a node that uses discovery without --name.</summary>
-    public bool HasChosenName { get; init; }
+    /// <summary>False if no setting names the node.</summary>
+    public bool IsNameGiven { get; init; } = true;
 
     public DiscoveryOptions Discovery { get; init; } = new();
 

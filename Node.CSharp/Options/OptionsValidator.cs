@@ -32,12 +32,12 @@ internal static class OptionsValidator
                 ? options.InitialCluster
                 : [new InitialMember(options.Name, options.InitialAdvertisePeerUrls)],
         };
-        if (options.Discovery.IsConfigured && !given.Contains("name"))
+        options = options with { IsNameGiven = given.Contains("name") };
+        if (options.Discovery.IsConfigured && !options.IsNameGiven)
         {
             // Machines often share one file with these settings, but not their addresses. The data directory
             // keeps its default, so that it is still found after the address has changed.
-            var name = HostList.NameOf(options.InitialAdvertisePeerUrls[0]);
-            options = options with { Name = name, HasChosenName = true };
+            options = options with { Name = HostList.NameOf(options.InitialAdvertisePeerUrls[0]) };
         }
 
         if (options.Audit.File == AuditOptions.Auto)

@@ -36,7 +36,7 @@ internal static class InitialClusterFinder
         logger.DiscoveryDone(registry.Name, UrlList.ShowCluster(cluster));
         var own = cluster.FirstOrDefault(member => member.PeerUrls.ToHashSet().SetEquals(self.PeerUrls))
             ?? self;
-        if (own.Name != self.Name && !options.HasChosenName)
+        if (own.Name != self.Name && options.IsNameGiven)
         {
             throw new DiscoveryException(
                 $"an earlier start has registered this member as \"{own.Name}\" in {registry.Name}: use that "

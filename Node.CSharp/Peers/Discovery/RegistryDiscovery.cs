@@ -86,6 +86,7 @@ internal sealed class RegistryDiscovery(IRegistry registry, TimeSpan timeLimit, 
             throw new DiscoveryException(
                 $"cluster is full: the {size} members of {registry.Name} are "
                 + string.Join(", ", members.Take(size).Select(m => m.Value))
+                + "; to join a running cluster, use \"kvctl member add\" and --initial-cluster-state=existing"
                 + $"; if one of them is left from a failed start: {NewToken}");
         }
 

@@ -35,12 +35,15 @@ public sealed class CloudConfigTests : IDisposable
             """));
         Assert.Equal(names, listed.Split('\n', StringSplitOptions.RemoveEmptyEntries));
 
-        // The third machine moves to another address.
+        // The third machine moves to another address, and the used token is removed from the file.
         var first = $"127.0.0.1:{_ports[0]}";
         var rows = (await EtcdCtl.RunAsync(first, "member", "list")).Split('\n');
         var id = rows.Single(row => row.Contains(names[2])).Split(',')[0];
         await EtcdCtl.RunAsync(first, "member", "update", id, $"--peer-urls=http://127.0.0.4:{_ports[1]}");
         machines[2].Kill();
+        var file = Path.Combine(_directory, "user-data");
+        await File.WriteAllLinesAsync(
+            file, File.ReadAllLines(file).Where(line => !line.Contains("discovery:")));
         await Boot("c", 4).WhenReadyAsync();
         var etcdctl = File.CreateSymbolicLink(Path.Combine(_directory, "etcdctl"), Tools.KvCtl).FullName;
         var members = await Command.RunAsync(
