@@ -10,6 +10,9 @@ namespace Kv.Node.Storage;
 /// <param name="AllowsLoss">Whether to continue without the secrets whose keys are missing.</param>
 internal sealed record RestoreKeys(IReadOnlyList<byte[]> Given, bool AllowsLoss)
 {
+    private const string Unshared = ". The key is left out although it is available here, because other "
+        + "members may lack it. To keep everything, use \"kvnode init\" or Restore-KvCluster";
+
     /// <summary>The keys that the source itself contains.</summary>
     public IReadOnlyList<byte[]> InSource { get; init; } = [];
 
@@ -58,7 +61,8 @@ internal sealed record RestoreKeys(IReadOnlyList<byte[]> Given, bool AllowsLoss)
         {
             warn("the output of failed tasks and the earlier versions of secrets that need the data key "
                 + $"{DataKeyText.NamesOf(unshared.Optional)} are not restored; "
-                + "no current secret needs that key");
+                + "no current secret needs that key"
+                + (unshared.Optional.Length > missing.Optional.Length ? Unshared : ""));
         }
 
         var unavailable = state.Secrets.NeededKeys.Except(shared.Select(Cipher.IdOf));

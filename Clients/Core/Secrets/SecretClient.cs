@@ -143,9 +143,10 @@ internal sealed class SecretClient(ClusterClient client, Call call)
         (await SendAsync(new SaveDataKeysRequest(), new(IsRepeatable: true)).ConfigureAwait(false)).File;
 
     private static bool MayHaveBegun(Failure failure) =>
-        failure.Kind is FailureKind.OutcomeUnknown or FailureKind.Unavailable or FailureKind.Refused
-        && failure.Code is not (RpcCode.PermissionDenied or RpcCode.Unauthenticated)
-        && failure.Code != RpcCode.InvalidArgument;
+        failure.Code is not (RpcCode.PermissionDenied or RpcCode.Unauthenticated or RpcCode.InvalidArgument)
+        && failure.Kind is FailureKind.OutcomeUnknown or FailureKind.Unavailable or FailureKind.Refused
+        && failure.Errors.Any(static error => error.Fault is AttemptFault.NoResponse
+            || (error.Fault is AttemptFault.Refused && !error.Message.Contains("lacks the data key")));
 
     private static T[] BatchOf<T>(IReadOnlyList<T> items, int start, Func<T, int> sizeOf)
     {

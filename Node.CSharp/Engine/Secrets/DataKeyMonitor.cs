@@ -57,7 +57,8 @@ internal sealed class DataKeyMonitor(NodeContext node, ReplicatedStore store, Da
             {
                 Detail =
                     $"this member lacks the data key {DataKeyText.NamesOf(missing)}, so it cannot serve all "
-                    + $"secrets: if no other member has that key, copy your saved data keys to {ring.Path}",
+                    + $"secrets: if no other member has that key, copy your saved data keys to {ring.Path}; "
+                    + "if the key is lost, restore a snapshot of this cluster without it",
             };
         }
 
