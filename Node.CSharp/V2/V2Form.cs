@@ -24,7 +24,7 @@ internal sealed class V2Form
         if (HasForm(request))
         {
             BodyLimit.Set(request.HttpContext, BodyBytesMax + BodyLimit.Default);
-            await form.ReadBodyAsync(request.Body, token);
+            await form.ReadBodyAsync(request, token);
         }
 
         form.Parse(Encoding.Latin1.GetBytes(query));
@@ -66,7 +66,7 @@ internal sealed class V2Form
             }
         }
 
-        return plain.AsSpan(0, length).ToArray();
+        return length == plain.Length ? plain : plain[..length];
     }
 
     private static bool HasForm(HttpRequest request) =>
@@ -77,12 +77,15 @@ internal sealed class V2Form
     private static string Quote(ReadOnlySpan<byte> text) =>
         $"\"{Encoding.UTF8.GetString(text).Replace("\\", "\\\\", StringComparison.Ordinal).Replace("\"", "\\\"", StringComparison.Ordinal)}\"";
 
-    private async Task ReadBodyAsync(Stream body, CancellationToken token)
+    private async Task ReadBodyAsync(HttpRequest request, CancellationToken token)
     {
         using var bytes = new MemoryStream();
-        var buffer = new byte[16_384];
-        while (await body.ReadAsync(buffer, token) is var count and > 0)
+        var buffer = new byte[4_096];
+        var expected = (int)Math.Min(request.ContentLength ?? 0, BodyBytesMax);
+        while (await request.Body.ReadAsync(buffer, token) is var count and > 0)
         {
+            // The first read has waited for the memory of the whole body.
+            bytes.Capacity = Math.Max(bytes.Capacity, expected);
             bytes.Write(buffer, 0, count);
             if (bytes.Length > BodyBytesMax)
             {

@@ -28,6 +28,9 @@ internal class MemoryBudget(
     /// <summary>Size of the largest claim. Larger ones are reduced to it.</summary>
     public long ClaimBytesMax => ClaimBytesMaxOf(_shares[^1]);
 
+    /// <summary>Further claims fail at once, because waiting also takes memory.</summary>
+    public int WaitingMax { get; init; } = int.MaxValue;
+
     /// <returns>Null if the claim has to wait.</returns>
     public Claim? TryClaim(long bytes)
     {
@@ -40,7 +43,8 @@ internal class MemoryBudget(
     }
 
     /// <summary>Waits until there is enough memory for this claim.</summary>
-    /// <exception cref="EtcdException">That has taken <see cref="WaitMax"/>.</exception>
+    /// <exception cref="EtcdException">That has taken <see cref="WaitMax"/>, or too many claims are
+    /// waiting.</exception>
     public async ValueTask<Claim> ClaimAsync(long bytes, CancellationToken token)
     {
         if (TryClaim(bytes) is { } claim)
@@ -53,7 +57,13 @@ internal class MemoryBudget(
             (bytes, Promise.New<Claim>()));
         lock (_gate)
         {
-            _shares[IndexFor(bytes)].Waiting.AddLast(waiter);
+            var queue = _shares[IndexFor(bytes)].Waiting;
+            if (queue.Count >= WaitingMax)
+            {
+                throw timeout();
+            }
+
+            queue.AddLast(waiter);
             Admit();
         }
 

@@ -33,6 +33,11 @@ internal sealed class RequestBudget
     private const int MemoryShare = 6;
     private const int GuestDivisor = 16;
 
+    /// <summary>A waiting request and its connection take up to a third of this.</summary>
+    private const int MemoryPerWaiter = 160 << 10;
+
+    private const int WaitingMin = 64;
+
     /// <summary>The share of the largest claims then holds the largest change as JSON.</summary>
     private const long CapacityMax = 384L << 20;
 
@@ -53,18 +58,21 @@ internal sealed class RequestBudget
     {
         (OrdinaryBytes, _clock) = (ordinaryBytes, clock);
         var capacity = Math.Min(memoryBytes / MemoryShare, CapacityMax);
-        _users = NewBudget(capacity);
-        _guests = NewBudget(capacity / GuestDivisor);
-        _logins = NewBudget(capacity / GuestDivisor);
+        _users = NewBudget(divisor: 1);
+        _guests = NewBudget(GuestDivisor);
+        _logins = NewBudget(GuestDivisor);
 
-        MemoryBudget NewBudget(long bytes) => new(
-            () => bytes,
+        MemoryBudget NewBudget(int divisor) => new(
+            () => capacity / divisor,
             [
                 new(sixteenths: 1, Copies * (128 << 10)),
                 new(sixteenths: 3, (long)Copies * ordinaryBytes),
                 new(sixteenths: 12, long.MaxValue),
             ],
-            clock, metrics.RequestBytes, metrics.RequestsWaiting, static () => EtcdErrors.TooManyRequests);
+            clock, metrics.RequestBytes, metrics.RequestsWaiting, static () => EtcdErrors.TooManyRequests)
+        {
+            WaitingMax = (int)Math.Max(WaitingMin, memoryBytes / MemoryPerWaiter / divisor),
+        };
     }
 
     /// <summary>The size that a request of unknown length claims.</summary>
@@ -75,7 +83,8 @@ internal sealed class RequestBudget
     public Func<bool> IsDiskLagging { get; init; } = static () => false;
 
     /// <summary>Waits until there is memory for a request of this size.</summary>
-    /// <exception cref="EtcdException">The wait has taken <see cref="MemoryBudget.WaitMax"/>.</exception>
+    /// <exception cref="EtcdException">The wait has taken <see cref="MemoryBudget.WaitMax"/>, or too many
+    /// requests are waiting.</exception>
     public async ValueTask<Upload> AdmitAsync(Sender sender, long bytes, CancellationToken token)
     {
         var budget = sender switch

@@ -166,6 +166,13 @@ internal static class ProtoJsonReader
 
     private static ByteString ReadBytes(ref Utf8JsonReader reader, FieldDescriptor field)
     {
+        // The usual form needs no string, which would take twice the memory of the request.
+        if (reader is { TokenType: JsonTokenType.String, ValueIsEscaped: false }
+            && reader.TryGetBytesFromBase64(out var decoded))
+        {
+            return UnsafeByteOperations.UnsafeWrap(decoded);
+        }
+
         var text = ReadString(ref reader, field);
         try
         {

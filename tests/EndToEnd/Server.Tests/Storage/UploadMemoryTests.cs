@@ -80,7 +80,7 @@ public sealed class UploadMemoryTests(ITestOutputHelper output)
         // The console refuses a guest before it reads the body.
         if (protocol != UploadProtocol.Console)
         {
-            await WhileStalledAsync(guest, async () =>
+            await WhileStalledAsync(guest, waiting: 140, async () =>
             {
                 await UseAsync(client, lease);
                 using var limit = new CancellationTokenSource(Eventually.TimeLimit);
@@ -88,7 +88,7 @@ public sealed class UploadMemoryTests(ITestOutputHelper output)
             });
         }
 
-        await WhileStalledAsync(user, () => UseAsync(client, lease));
+        await WhileStalledAsync(user, waiting: stalled * 0.9, () => UseAsync(client, lease));
 
         using var end = new CancellationTokenSource(10 * Eventually.TimeLimit);
         var puts = Task.WhenAll(Enumerable.Range(0, burst).Select(_ => PutAsync(user, end.Token)));
@@ -106,17 +106,19 @@ public sealed class UploadMemoryTests(ITestOutputHelper output)
         await Eventually.Holds(
             async () => await MetricAsync("kv_request_memory_bytes") == 0, "all memory is back");
 
-        async Task WhileStalledAsync(Uploader uploader, Func<Task> check)
+        async Task WhileStalledAsync(Uploader uploader, double waiting, Func<Task> check)
         {
             using var stop = new CancellationTokenSource();
             var uploads = Task.WhenAll(
                 Enumerable.Range(0, stalled).Select(_ => uploader.StallAsync(stop.Token)));
             await Eventually.Holds(
-                async () => await MetricAsync("kv_requests_waiting") > stalled * 0.9,
+                async () => await MetricAsync("kv_requests_waiting") > waiting,
                 "the uploads wait for memory");
             await check();
             await stop.CancelAsync();
             await uploads;
+            await Eventually.Holds(
+                async () => await MetricAsync("kv_requests_waiting") == 0, "no upload waits");
         }
 
         async Task<double> MetricAsync(string name)

@@ -56,6 +56,17 @@ public sealed class UploadBudgetTests
     }
 
     [Fact]
+    public async Task The_number_of_waiting_requests_has_a_limit()
+    {
+        using var first = await AdmitAsync(Sender.Guest);
+
+        var others = Enumerable.Range(0, 100).Select(_ => AdmitAsync(Sender.Guest)).ToList();
+
+        Assert.False(others[0].IsCompleted);
+        Assert.Contains("too many requests", others[^1].Exception?.InnerException?.Message);
+    }
+
+    [Fact]
     public async Task A_complete_request_keeps_its_memory_and_the_wait_for_it_has_an_end()
     {
         using var complete = await AdmitAsync(Sender.User);
