@@ -56,7 +56,19 @@ internal sealed class Uploader(UploadProtocol protocol, string url, string? toke
     }
 
     /// <summary>Returns null if the put has succeeded, and otherwise the response.</summary>
-    public Task<string?> PutAsync(CancellationToken stop) => SendAsync(isComplete: true, stop);
+    public async Task<string?> PutAsync(CancellationToken stop)
+    {
+        try
+        {
+            return await SendAsync(isComplete: true, stop);
+        }
+        catch (HttpRequestException reset) when (
+            reset.GetBaseException() is SocketException { SocketErrorCode: SocketError.ConnectionReset })
+        {
+            // After its refusal, the node reads the rest of an HTTP/1.1 request for only a few seconds.
+            return "too many requests";
+        }
+    }
 
     private static HttpClient NewClient() =>
         new(new SocketsHttpHandler { ConnectCallback = ConnectAsync }) { Timeout = Timeout.InfiniteTimeSpan };
