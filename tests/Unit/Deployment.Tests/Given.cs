@@ -9,7 +9,7 @@ internal static class Given
     public const string Id = "1";
     public const long Revision = 100;
 
-    public static readonly Version Release = new(0, 8, 0);
+    public static readonly Version Release = new(0, 9, 0);
     public static readonly SetupRequest Setup = new(Programs, new Dictionary<string, string?>());
     public static readonly RecoveryRequest Recovery = new(Setup);
 
@@ -139,7 +139,7 @@ internal static class Given
             Data = new() { ClusterId = trait == "other" ? "2" : "0", Revision = 5 * Revision },
         },
         "older" => m.HasService ? m with { Version = new(0, 8, 0), Package = "0.8.0" } : m,
-        "newer" => m.HasService ? m with { Version = new(0, 9, 0), Package = "0.9.0" } : m,
+        "newer" => m.HasService ? m with { Version = new(0, 10, 0), Package = "0.10.0" } : m,
         "full" => m with { DataSpace = 0, ProgramSpace = 0 },
         "unmounted" => m with { CanBackUp = Answer.No },
         "keyless" => m with { Backup = m.Backup with { Key = null } },

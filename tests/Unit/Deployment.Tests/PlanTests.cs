@@ -16,7 +16,7 @@ public sealed class PlanTests
     [InlineData("ready other", "^refused .*1 on a; 2 on b")]
     [InlineData("stopped other+stopped", "^refused .*different clusters")]
     [InlineData("waiting wiped wiped", "^refused b, c: .*Repair-KvCluster")]
-    [InlineData("ready+newer new", "^refused b: .*the cluster runs 0.9.0")]
+    [InlineData("ready+newer new", "^refused b: .*the cluster runs 0.10.0")]
     [InlineData("ready new+full", "^refused b: the disk")]
     public void An_installation_changes_only_what_is_missing(string machines, string expected) =>
         Assert.Matches(expected, Outcome(() => InstallPlan.For(Cluster(machines), Setup, "pw")));

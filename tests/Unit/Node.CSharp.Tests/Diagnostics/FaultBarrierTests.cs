@@ -62,7 +62,14 @@ public sealed class FaultBarrierTests
 
     public class BrokenStore : DispatchProxy
     {
-        protected override object? Invoke(MethodInfo? targetMethod, object?[]? args) =>
-            targetMethod!.ReturnType.IsAssignableTo(typeof(Task)) ? throw new ArithmeticException("planted bug") : "";
+        protected override object? Invoke(MethodInfo? targetMethod, object?[]? args)
+        {
+            if (targetMethod!.ReturnType.IsAssignableTo(typeof(Task)))
+            {
+                throw new ArithmeticException("planted bug");
+            }
+
+            return targetMethod.ReturnType == typeof(string) ? "" : Array.Empty<string>();
+        }
     }
 }
