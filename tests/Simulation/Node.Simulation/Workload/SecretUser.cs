@@ -89,10 +89,13 @@ internal sealed class SecretUser(World world, History history, int number) : Cli
         var answer = await AskAsync(AnyMember(), async services =>
         {
             var store = services.Engine.Store;
-            var before = store.State.Secrets.NeededKeys;
-            await services.Secrets.ReplaceDataKeyAsync(new(), Caller.Nobody, default);
+            var before = store.State.Secrets;
+            var response = await services.Secrets.ReplaceDataKeyAsync(new(), Caller.Nobody, default);
             await store.ReadAsync(default);
-            return before.Intersect(store.State.Secrets.NeededKeys).ToArray();
+
+            // A replacement that continues another one keeps the key of that one.
+            var replaced = before.NeededKeys.Where(key => !response.IsContinued || key != before.DataKey);
+            return replaced.Intersect(store.State.Secrets.NeededKeys).ToArray();
         });
         if (answer.Value is { } kept)
         {
