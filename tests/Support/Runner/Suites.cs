@@ -133,6 +133,7 @@ internal sealed class Suites(IReadOnlyList<Part> chosen)
             Variables = new() { ["KV_DRIVE_COMMANDS"] = "2500" },
         }),
         ("standard", Clusters, new("Pester", [.. Pester, "-Tier", "standard"])),
+        Live("long", "Server.Tests", "-long"),
         Live("extended faults", "Server.Tests"),
         Live("extended faults", "PSModule.Tests"),
         ("windows", Clusters, UnderWine("EndToEnd/Pester")),
