@@ -76,7 +76,7 @@ internal sealed class NodeEngine : IAsyncDisposable
         _membership = new(Context, storage, network, peers, _pipeline, _replication, Leases, _quotas.Members);
         Joins = new(Context, network, peers, _replication, Membership);
         _integrity = new(Context, network, _pipeline, _replication, Transfer, _quotas.Capacities);
-        _secrets = new(Context, storage.DataKeys, network, _replication, Releases, Health);
+        _secrets = new(Context, storage.DataKeys, network, _replication, Releases, Health, _snapshots.Keeper);
         Priorities =
             new PrioritySubsystem(Context, network, _pipeline, _replication, Transfer, Health).Members;
         _etcd = new(Context, network, _pipeline, _replication, _membership, _quotas.Members, Hashes);

@@ -5,6 +5,7 @@ using Kv.Core.Secrets;
 using Kv.Node.Diagnostics;
 using Kv.Node.Engine.Membership;
 using Kv.Node.Engine.Replication;
+using Kv.Node.Engine.Snapshots;
 using Kv.Node.Platform;
 using Kv.Node.Platform.Threads;
 using Kv.Node.Protocol;
@@ -17,7 +18,7 @@ namespace Kv.Node.Engine.Secrets;
 /// Methods throw <see cref="EtcdException"/>.</summary>
 internal sealed class SecretKeeper(
     NodeContext node, ReplicatedStore store, ReleaseGate releases, DataKeyExchange exchange,
-    DataKeyRing ring, DataKeyMonitor monitor)
+    DataKeyRing ring, DataKeyMonitor monitor, SnapshotKeeper snapshots)
 {
     /// <summary>An attempt fails only if the data key is replaced at the same moment.</summary>
     private const int AttemptsMax = 5;
@@ -68,6 +69,8 @@ internal sealed class SecretKeeper(
         var count = 0;
         while (outdated.Count > 0)
         {
+            // A snapshot in progress would keep the replaced bytes in memory.
+            await snapshots.FinishAsync().WaitAsync(token);
             count += await EncryptBatchAsync(outdated, dataKey, token);
         }
 

@@ -1,6 +1,7 @@
 using Kv.Node.Engine.Integrity;
 using Kv.Node.Engine.Membership;
 using Kv.Node.Engine.Replication;
+using Kv.Node.Engine.Snapshots;
 using Kv.Node.Storage;
 
 namespace Kv.Node.Engine.Secrets;
@@ -14,12 +15,12 @@ internal sealed class SecretSubsystem
 
     public SecretSubsystem(
         NodeContext node, DataKeyRing ring, IPeerNetwork network, ReplicationSubsystem replication,
-        ReleaseGate releases, HealthMonitor health)
+        ReleaseGate releases, HealthMonitor health, SnapshotKeeper snapshots)
     {
         var store = replication.Store;
         var exchange = new DataKeyExchange(node, store, network, replication.Calls, ring);
         Monitor = new DataKeyMonitor(node, store, ring);
-        Keeper = new SecretKeeper(node, store, releases, exchange, ring, Monitor);
+        Keeper = new SecretKeeper(node, store, releases, exchange, ring, Monitor, snapshots);
         node.Timers.Housekeeping.Every(EngineTimers.CheckInterval, exchange.Check);
         node.Timers.DiskWork.Every(DataKeyMonitor.CheckInterval, Monitor.Check);
         node.Warnings.Add(() => store.State.Secrets.OutdatedCount > 0 ? [UnfinishedReplacement] : []);

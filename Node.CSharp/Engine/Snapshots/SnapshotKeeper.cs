@@ -36,6 +36,9 @@ internal sealed class SnapshotKeeper(NodeContext node, SnapshotStore store, LogW
     /// <summary>Pause after a failed snapshot. The log keeps all data until the next one succeeds.</summary>
     private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(10);
 
+    /// <summary>A replacement of the data key is interrupted if it makes no progress for so long.</summary>
+    private static readonly TimeSpan ReplacementPause = TimeSpan.FromSeconds(10);
+
     private readonly Lock _lock = new();
     private volatile bool _isRequested;
     private ulong _oldestIndex;
@@ -55,6 +58,9 @@ internal sealed class SnapshotKeeper(NodeContext node, SnapshotStore store, LogW
 
     /// <summary>The same when the last snapshot was started.</summary>
     private (long Bytes, long Changes) _saved;
+
+    /// <summary>The number of versions with an earlier data key, and when it last changed.</summary>
+    private (int Count, long At) _outdated;
     private Task _running = Task.CompletedTask;
 
     public LogPins Pins { get; } = new();
@@ -124,10 +130,25 @@ internal sealed class SnapshotKeeper(NodeContext node, SnapshotStore store, LogW
     {
         var logBytes = _applied.Bytes - _saved.Bytes;
         var isLong = state.AppliedIndex - _lastIndex >= node.Options.SnapshotCount || logBytes >= Disk.Limit(LogBytesMax, LogDiskFraction);
+        var isWorthwhile = (isLong && logBytes >= _lastBytes / MemoryFactor)
+            || ShortensStart(Relaxed) || ShortensStart(Urgent);
         return state.AppliedIndex == _appliedIndex
             && state.AppliedIndex > _lastIndex
-            && ((isLong && logBytes >= _lastBytes / MemoryFactor) || ShortensStart(Relaxed) || ShortensStart(Urgent) || _isRequested)
+            && (_isRequested || (isWorthwhile && !IsReplacingDataKey(state)))
             && !IsPausing;
+    }
+
+    /// <summary>A snapshot keeps its state in memory. During a replacement of the data key, the member would
+    /// therefore hold each secret twice.</summary>
+    private bool IsReplacingDataKey(StoreState state)
+    {
+        var count = state.Secrets.OutdatedCount;
+        if (count != _outdated.Count)
+        {
+            _outdated = (count, node.Clock.GetTimestamp());
+        }
+
+        return count > 0 && node.Clock.GetElapsedTime(_outdated.At) < ReplacementPause;
     }
 
     private bool ShortensStart((long Changes, double TimeShare) rule) =>

@@ -1,5 +1,8 @@
 // Tests when a snapshot is created: after a number of entries, or of bytes for large entries, but never more often than is
 // worthwhile.
+using Kv.Core.Apply;
+using Kv.Core.Raft;
+using Kv.Core.Secrets;
 using Kv.Node.Diagnostics;
 using Kv.Node.Engine.Pipeline;
 using Kv.Node.Engine.Snapshots;
@@ -70,5 +73,46 @@ public sealed class SnapshotKeeperTests
 
         Assert.Contains(PathOf(1_000), _disk.Paths());
         Assert.DoesNotContain(PathOf(2_000), _disk.Paths());
+    }
+
+    [Fact]
+    public async Task A_snapshot_waits_while_a_replacement_of_the_data_key_makes_progress()
+    {
+        using var log = WalFixture.Create(_disk);
+        var clock = new ManualClock();
+        var keeper = new SnapshotKeeper(
+            TestNode.Context(clock: clock), Store(_disk),
+            new LogWriter(log, new Mailbox(), send: null!, new NodeMetrics()), lastIndex: 0, lastBytes: 0);
+        Guid[] ids = [new(1, 0, 0, new byte[8]), new(2, 0, 0, new byte[8])];
+        var state = State(0);
+        Run(Command.EnableChanges, bytes: 0);
+        Apply(SecretChange.NewUseKey(1), bytes: 0);
+        Apply(SecretChange.NewAdd([new byte[] { 1 }, new byte[] { 2 }], [Version(0, 1), Version(1, 1)]), 0);
+
+        Apply(SecretChange.NewUseKey(2), bytes: 150L << 20);
+        Assert.False(await HasSnapshotAfterAsync(seconds: 9));
+        Apply(SecretChange.NewEncrypt([Version(0, 2)]), bytes: 0);
+        Assert.False(await HasSnapshotAfterAsync(seconds: 9));
+        Assert.True(await HasSnapshotAfterAsync(seconds: 2));
+
+        SecretVersion Version(int index, ulong dataKey) => new(ids[index], dataKey, new byte[40]);
+
+        void Apply(SecretChange change, long bytes) => Run(Command.NewSecret(change), bytes);
+
+        void Run(Command command, long bytes)
+        {
+            var data = CommandCodec.Encode(0, command);
+            var before = state;
+            state = StoreMachine.Apply(before, [new(before.AppliedIndex + 1, 1, EntryKind.Normal, data)], []);
+            keeper.OnApplied(new AppliedBatch(before, state, [], []), bytes);
+        }
+
+        async Task<bool> HasSnapshotAfterAsync(int seconds)
+        {
+            clock.Advance(TimeSpan.FromSeconds(seconds));
+            keeper.Consider(state);
+            await keeper.FinishAsync();
+            return _disk.Paths().Contains(PathOf(state.AppliedIndex));
+        }
     }
 }
