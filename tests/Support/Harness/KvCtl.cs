@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Text.RegularExpressions;
 
 namespace Harness;
 
@@ -18,16 +19,16 @@ internal static class KvCtl
 
     /// <summary>Runs a command that may fail.</summary>
     public static Task<CommandResult> TryAsync(params string[] arguments) =>
-        Command.TryAsync(Tools.KvCtl, WithLimits(arguments));
+        WithoutNoticeAsync(Command.TryAsync(Tools.KvCtl, WithLimits(arguments)));
 
     /// <summary>Runs a command that may fail, with these environment variables.</summary>
     public static Task<CommandResult> TryAsync(
         IReadOnlyDictionary<string, string> environment, params string[] arguments) =>
-        Command.TryAsync(Tools.KvCtl, environment, WithLimits(arguments));
+        WithoutNoticeAsync(Command.TryAsync(Tools.KvCtl, environment, WithLimits(arguments)));
 
     /// <inheritdoc cref="Command.TryWithInputAsync"/>
     public static Task<CommandResult> TryWithInputAsync(string input, params string[] arguments) =>
-        Command.TryWithInputAsync(Tools.KvCtl, input, WithLimits(arguments));
+        WithoutNoticeAsync(Command.TryWithInputAsync(Tools.KvCtl, input, WithLimits(arguments)));
 
     /// <inheritdoc cref="Command.Begin"/>
     public static Process Begin(params string[] arguments) =>
@@ -40,4 +41,12 @@ internal static class KvCtl
             limit => !arguments.Any(argument => argument.Split('=')[0] == limit.Split('=')[0])),
         .. arguments,
     ];
+
+    /// <summary>On a busy machine, kvctl reports that it is still connecting.</summary>
+    private static async Task<CommandResult> WithoutNoticeAsync(Task<CommandResult> running)
+    {
+        var result = await running;
+        var error = Regex.Replace(result.Error, ".* does not respond; trying for .*\n", "");
+        return result with { Error = error };
+    }
 }

@@ -26,11 +26,9 @@ internal sealed record KvctlRow(string Text, Effect Effect) : Row("kvctl", Text,
             return new(result.Error);
         }
 
-        // On a busy machine, kvctl reports that it is still connecting.
-        var warnings = Regex.Replace(result.Error, ".* does not respond; .*\n", "");
         return result.Output.StartsWith("FAILURE", StringComparison.Ordinal)
             ? new("The condition is false.") { Continues = true }
-            : new(Error: null) { Warnings = warnings };
+            : new(Error: null) { Warnings = result.Error };
 
         string Expand(string text) => text
             .Replace("$app", scene.App)
