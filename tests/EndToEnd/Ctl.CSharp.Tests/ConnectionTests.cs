@@ -56,7 +56,7 @@ public sealed class ConnectionTests : IDisposable
 
         Assert.Contains("(--command-timeout)", hasty.Error, StringComparison.Ordinal);
         var result = await patient;
-        var errors = InProcess.SlowServer().Replace(result.Error, "");
+        var errors = KvCtl.WithoutNotice(result.Error);
         Assert.Equal((0, "OK\n", ""), (result.ExitCode, result.Output, errors));
 
         Task<CommandResult> PutAsync(string limit) =>

@@ -43,8 +43,8 @@ public sealed class ExecTests(TwoStores servers)
 
         await process.WaitForExitAsync().WaitAsync(Eventually.TimeLimit);
         // If the program inherited an ignored SIGPIPE, "yes" would report a broken pipe.
-        Assert.DoesNotContain("yes:", await process.StandardError.ReadToEndAsync(), StringComparison.Ordinal);
-        Assert.Equal(7, process.ExitCode);
+        var error = KvCtl.WithoutNotice(await process.StandardError.ReadToEndAsync());
+        Assert.Equal((7, ""), (process.ExitCode, error));
     }
 
     [Fact]

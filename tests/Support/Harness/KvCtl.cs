@@ -42,11 +42,13 @@ internal static class KvCtl
         .. arguments,
     ];
 
-    /// <summary>On a busy machine, kvctl reports that it is still connecting.</summary>
+    /// <summary>Removes kvctl's notice that it is still connecting, which a busy machine can cause.</summary>
+    public static string WithoutNotice(string error) =>
+        Regex.Replace(error, "^.* does not respond; trying for .*\n", "", RegexOptions.Multiline);
+
     private static async Task<CommandResult> WithoutNoticeAsync(Task<CommandResult> running)
     {
         var result = await running;
-        var error = Regex.Replace(result.Error, ".* does not respond; trying for .*\n", "");
-        return result with { Error = error };
+        return result with { Error = WithoutNotice(result.Error) };
     }
 }

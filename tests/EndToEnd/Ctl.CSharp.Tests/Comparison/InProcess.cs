@@ -1,5 +1,4 @@
 using System.Text;
-using System.Text.RegularExpressions;
 using Harness;
 using Kv.Ctl.CommandLine;
 using Kv.Ctl.Output;
@@ -8,7 +7,7 @@ namespace Kv.Ctl.Tests.Comparison;
 
 /// <summary>Runs kvctl's entry point in the test process, which is faster than hundreds of processes. Only one command runs at a
 /// time, since the console belongs to the process.</summary>
-internal static partial class InProcess
+internal static class InProcess
 {
     private static readonly SemaphoreSlim Console = new(1);
 
@@ -24,7 +23,7 @@ internal static partial class InProcess
             System.Console.SetError(error);
             StandardStreams.OpenOutput = () => output;
             var code = await Application.RunAsync(arguments).WaitAsync(Eventually.TimeLimit);
-            return (code, output.ToArray(), SlowServer().Replace(error.ToString(), ""));
+            return (code, output.ToArray(), KvCtl.WithoutNotice(error.ToString()));
         }
         finally
         {
@@ -34,8 +33,4 @@ internal static partial class InProcess
             Console.Release();
         }
     }
-
-    /// <summary>The notice about a server that does not respond within a moment, which may be any server on a busy machine.</summary>
-    [GeneratedRegex("^.* does not respond; trying for .*\n", RegexOptions.Multiline)]
-    public static partial Regex SlowServer();
 }
