@@ -48,8 +48,8 @@ public abstract class KvException : Exception, IFailed
     /// <summary>True if all later items of the same command would also fail.</summary>
     internal bool EndsCommand { get; set; }
 
-    /// <summary>True for the two errors of a write that do not end the script: a condition of the user is
-    /// false, or the key to remove is already absent.</summary>
+    /// <summary>True for an error that does not end the script: a condition of the user is false, or the
+    /// thing to remove is already absent.</summary>
     internal bool IsExpected { get; set; }
 
     /// <summary>The cause in the client core, if the error comes from there.</summary>

@@ -72,7 +72,7 @@ public sealed partial class KvStoreProvider
             "Clear-Content is not supported here. Use Clear-Item to store an empty value.");
 
         // Set-Content ignores both the error and the exception.
-        FailWrite(new ErrorRecord(failure, "NotSupported", ErrorCategory.NotImplemented, path));
+        Fail(new ErrorRecord(failure, "NotSupported", ErrorCategory.NotImplemented, path));
         throw failure;
     }
 
@@ -89,7 +89,7 @@ public sealed partial class KvStoreProvider
         {
             // The caller is the variable ${kv:/path}, which ignores reported errors, or a Set-Content with a
             // piped path, which ignores exceptions.
-            FailWrite(failure.ToErrorRecord(item.Text));
+            Fail(failure.ToErrorRecord(item.Text));
             EndScript(failure.ToErrorRecord(item.Text));
         }
     });

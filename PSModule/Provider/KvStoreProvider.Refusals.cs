@@ -38,11 +38,11 @@ public sealed partial class KvStoreProvider
         if (path == transfer.Destination && exists && !IsFolder(item))
         {
             var failure = new KvConflictException($"A folder cannot replace the key '{item.Text}'.", null);
-            FailWrite(failure.ToErrorRecord(item.Text));
+            Fail(failure.ToErrorRecord(item.Text));
         }
         else if (path != transfer.Destination && !exists && !transfer.HasWildcard)
         {
-            FailWrite(PathNotFound(item));
+            Fail(PathNotFound(item));
         }
     }
 }

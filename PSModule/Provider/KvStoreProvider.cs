@@ -183,12 +183,12 @@ public sealed partial class KvStoreProvider : NavigationCmdletProvider, IContent
         }
         catch (KvException failure)
         {
-            FailWrite(failure.ToErrorRecord(item.Text));
+            Fail(failure.ToErrorRecord(item.Text));
         }
     }
 
     /// <summary>Ends the script, unless the command or the function around it has -ErrorAction.</summary>
-    private void FailWrite(ErrorRecord error)
+    private void Fail(ErrorRecord error)
     {
         if (SessionState.PSVariable.GetValue("PSCmdlet") is PSCmdlet function
             && function.MyInvocation.BoundParameters.ContainsKey("ErrorAction"))
@@ -197,7 +197,8 @@ public sealed partial class KvStoreProvider : NavigationCmdletProvider, IContent
             return;
         }
 
-        StopAtError(error);
+        var isStrict = SessionState.PSVariable.GetValue("ErrorActionPreference") is ActionPreference.Stop;
+        StopAtError(isStrict ? error : ScriptEnd.Explain(error, ScriptEnd.WithErrorAction));
     }
 
     /// <summary>Runs an action on an item, and reports a failure as the error of this item.</summary>
@@ -209,7 +210,7 @@ public sealed partial class KvStoreProvider : NavigationCmdletProvider, IContent
         }
         catch (KvException failure)
         {
-            WriteError(failure.ToErrorRecord(target));
+            Fail(failure.ToErrorRecord(target));
         }
     }
 }

@@ -12,14 +12,13 @@ public sealed class ExportKvAccessCommand : KvClusterCommandBase
     /// <summary>The file to write.</summary>
     [Parameter(Mandatory = true, Position = 0)]
     [Alias("FilePath")]
-    [ValidateNotNullOrEmpty]
+    [AllowNull, AllowEmptyString]
+    [NotEmpty]
     public string Path { get; set; } = string.Empty;
 
     /// <summary>Overwrites an existing file.</summary>
     [Parameter]
     public SwitchParameter Force { get; set; }
-
-    private protected override bool IsWrite => true;
 
     private protected override void Act()
     {

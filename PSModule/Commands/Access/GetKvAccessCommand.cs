@@ -14,15 +14,14 @@ public sealed class GetKvAccessCommand : KvConnectedCommandBase
     /// <summary>The key, or a folder if it ends in '/'. A * at the end selects all keys with this beginning.
     /// Without a key, the cmdlet lists your own permissions.</summary>
     [Parameter(Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
-    [ValidateNotNullOrEmpty]
+    [NotEmpty]
     [ArgumentCompleter(typeof(KvKeyCompleter))]
     [NameTransformation]
     public string? Key { get; set; }
 
     private protected override bool IsLookup => true;
 
-    /// <inheritdoc/>
-    protected override void ProcessRecord() => Try(Key, () =>
+    private protected override void ProcessItem() => Try(Key, () =>
     {
         var range = Key is null ? null : KeyRange.KeyOrFolder(Key, isTyped: !IsPiped(nameof(Key)));
         var entries = List(range);

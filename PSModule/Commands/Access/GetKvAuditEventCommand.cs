@@ -13,7 +13,7 @@ public sealed class GetKvAuditEventCommand : KvConnectedCommandBase
     /// <summary>The key, or a folder if it ends in '/'. A * at the end selects all keys with this beginning.
     /// Without a key, the cmdlet also lists the calls that are not about keys.</summary>
     [Parameter(Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
-    [ValidateNotNullOrEmpty]
+    [NotEmpty]
     [ArgumentCompleter(typeof(KvKeyCompleter))]
     [NameTransformation]
     public string? Key { get; set; }
@@ -21,31 +21,30 @@ public sealed class GetKvAuditEventCommand : KvConnectedCommandBase
     /// <summary>The exact name of a user or a domain account, or the subject of an identity token.</summary>
     [Parameter]
     [Alias("User")]
-    [ValidateNotNullOrEmpty]
+    [NotEmpty]
     [ArgumentCompleter(typeof(KvUserCompleter))]
     public string? UserName { get; set; }
 
     /// <summary>Leaves out earlier calls.</summary>
     [Parameter]
-    [ValidateNotNull]
+    [NotUnset]
     [TimeTransformation]
     public DateTime? Since { get; set; }
 
     /// <summary>Leaves out later calls.</summary>
     [Parameter]
-    [ValidateNotNull]
+    [NotUnset]
     [TimeTransformation]
     public DateTime? Until { get; set; }
 
     private protected override bool IsLookup => true;
 
-    /// <inheritdoc/>
-    protected override void ProcessRecord() => Try(Key, () =>
+    private protected override void ProcessItem() => Try(Key, () =>
     {
         var search = new AuditSearch(Used.Client.Core, NewRequest());
         while (Send((_, call) => search.NextAsync(call)) is { } batch)
         {
-            batch.Failures.ForEach(failure => Report(ClientError.NotAsked(failure), failure.Member));
+            batch.Failures.ForEach(failure => ReportGap(ClientError.NotAsked(failure), failure.Member));
             batch.Gaps.ForEach(WriteWarning);
             foreach (var record in batch.Records)
             {

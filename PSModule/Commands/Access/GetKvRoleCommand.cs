@@ -15,7 +15,7 @@ public sealed class GetKvRoleCommand : KvReadCommandBase
     [Parameter(ParameterSetName = ByConnection, Position = 0)]
     [Parameter(ParameterSetName = ByName, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
     [SupportsWildcards]
-    [ValidateNotNullOrEmpty]
+    [NotEmpty]
     [ArgumentCompleter(typeof(KvRoleCompleter))]
     [NameTransformation]
     public string[] Name { get; set; } = ["*"];

@@ -16,12 +16,11 @@ public sealed class GrantKvPermissionCommand : PermissionCommandBase
     [Parameter(ParameterSetName = "Prefix", Mandatory = true, Position = 2)]
     [Parameter(ParameterSetName = "Range", Mandatory = true, Position = 2)]
     [Parameter(ParameterSetName = ByPermission)]
+    [UnsetTransformation((KvAccess)(-1))]
+    [NotEmpty]
     public KvAccess Access { get; set; }
 
     private protected override bool RefusesPatterns => true;
-
-    /// <summary>A script must not hand out a role whose permission was refused as a pattern.</summary>
-    private protected override bool IsPrecondition => true;
 
     private protected override void Change(string role, KeyRange keys)
     {

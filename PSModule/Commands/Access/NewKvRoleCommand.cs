@@ -12,12 +12,12 @@ public sealed class NewKvRoleCommand : KvConnectedCommandBase
 {
     /// <summary>The names of the roles.</summary>
     [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
-    [ValidateNotNullOrEmpty]
+    [AllowNull, AllowEmptyString, AllowEmptyCollection]
+    [NotEmpty]
     [NameTransformation]
     public string[] Name { get; set; } = [];
 
-    /// <inheritdoc/>
-    protected override void ProcessRecord() => ForEach(Name, name =>
+    private protected override void ProcessItem() => ForEach(Name, name =>
     {
         AccessPolicy.RequireName(name);
         if (ConfirmAndSend($"role '{name}'", "Add", "/v3/auth/role/add", new RoleNameRequest(name)))

@@ -17,19 +17,22 @@ public sealed class NewKvUserCommand : KvConnectedCommandBase
     /// <summary>The user's name.</summary>
     [Parameter(Mandatory = true, Position = 0, ParameterSetName = "Password", ValueFromPipelineByPropertyName = true)]
     [Parameter(Mandatory = true, Position = 0, ParameterSetName = "NoPassword", ValueFromPipelineByPropertyName = true)]
-    [ValidateNotNullOrEmpty]
+    [AllowNull, AllowEmptyString]
+    [NotEmpty]
     public string Name { get; set; } = string.Empty;
 
     /// <summary>The user's password.</summary>
     [Parameter(Mandatory = true, Position = 1, ParameterSetName = "Password", ValueFromPipelineByPropertyName = true)]
     [SecretTransformation]
-    [ValidateNotNull]
+    [AllowNull]
+    [NotEmpty]
     public SecureString? Password { get; set; }
 
     /// <summary>The user's name and password.</summary>
     [Parameter(Mandatory = true, ParameterSetName = "Credential", ValueFromPipeline = true)]
     [CredentialTransformation]
-    [ValidateNotNull]
+    [AllowNull]
+    [NotEmpty]
     public PSCredential? Credential { get; set; }
 
     /// <summary>The user cannot log in with a password, only with a client certificate whose common name is the user's
@@ -38,8 +41,7 @@ public sealed class NewKvUserCommand : KvConnectedCommandBase
     [UnsetTransformation(false)]
     public SwitchParameter NoPassword { get; set; }
 
-    /// <inheritdoc/>
-    protected override void ProcessRecord()
+    private protected override void ProcessItem()
     {
         var name = Credential?.UserName ?? Name;
         Try(name, () => Add(name, Credential?.Password ?? Password));

@@ -23,7 +23,8 @@ public abstract class PermissionCommandBase : KvConnectedCommandBase
         ValueFromPipelineByPropertyName = true)]
     [Parameter(ParameterSetName = ByPermission, Position = 0)]
     [Alias("Name")]
-    [ValidateNotNullOrEmpty]
+    [AllowNull, AllowEmptyString, AllowEmptyCollection]
+    [NotEmpty]
     [ArgumentCompleter(typeof(KvRoleCompleter))]
     [NameTransformation]
     public string[] Role { get; set; } = [];
@@ -32,7 +33,8 @@ public abstract class PermissionCommandBase : KvConnectedCommandBase
     /// alone means all keys.</summary>
     [Parameter(Mandatory = true, Position = 1, ParameterSetName = "Key")]
     [Parameter(Mandatory = true, Position = 1, ParameterSetName = "Prefix")]
-    [ValidateNotNullOrEmpty]
+    [AllowNull, AllowEmptyString]
+    [NotEmpty]
     [ArgumentCompleter(typeof(KvKeyCompleter))]
     [KeyTransformation]
     public string Key { get; set; } = string.Empty;
@@ -45,17 +47,20 @@ public abstract class PermissionCommandBase : KvConnectedCommandBase
     /// <summary>The first key of the range.</summary>
     [Parameter(Mandatory = true, ParameterSetName = "Range")]
     [KeyTransformation]
+    [AllowNull, AllowEmptyString]
+    [NotEmpty]
     public string From { get; set; } = string.Empty;
 
     /// <summary>The first key after the range. By default, the range has no end.</summary>
     [Parameter(ParameterSetName = "Range")]
-    [ValidateNotNullOrEmpty]
+    [NotEmpty]
     [KeyTransformation]
     public string? To { get; set; }
 
     /// <summary>A permission from the property Permission of a role.</summary>
     [Parameter(ParameterSetName = ByPermission, Mandatory = true, ValueFromPipeline = true)]
-    [ValidateNotNull]
+    [AllowNull]
+    [NotEmpty]
     public KvPermission? InputObject { get; set; }
 
     private protected override bool FollowsInput => true;
@@ -63,8 +68,7 @@ public abstract class PermissionCommandBase : KvConnectedCommandBase
     /// <summary>False for a revocation, which must reach every permission that exists.</summary>
     private protected virtual bool RefusesPatterns => false;
 
-    /// <inheritdoc/>
-    protected override void ProcessRecord()
+    private protected override void ProcessItem()
     {
         if (InputObject is { } permission)
         {

@@ -10,14 +10,14 @@ public sealed class RemoveKvRoleCommand : KvConnectedCommandBase
 {
     /// <summary>The names of the roles. No wildcards.</summary>
     [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
-    [ValidateNotNullOrEmpty]
+    [AllowNull, AllowEmptyString, AllowEmptyCollection]
+    [NotEmpty]
     [ArgumentCompleter(typeof(KvRoleCompleter))]
     [NameTransformation]
     public string[] Name { get; set; } = [];
 
     private protected override bool FollowsInput => true;
 
-    /// <inheritdoc/>
-    protected override void ProcessRecord() => ForEach(Name, name =>
+    private protected override void ProcessItem() => ForEach(Name, name =>
         ConfirmAndSend($"role '{name}'", "Remove", "/v3/auth/role/delete", new RoleRequest(name)));
 }

@@ -10,14 +10,14 @@ public sealed class RemoveKvUserCommand : KvConnectedCommandBase
 {
     /// <summary>The names of the users. No wildcards.</summary>
     [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
-    [ValidateNotNullOrEmpty]
+    [AllowNull, AllowEmptyString, AllowEmptyCollection]
+    [NotEmpty]
     [ArgumentCompleter(typeof(KvUserCompleter))]
     [NameTransformation]
     public string[] Name { get; set; } = [];
 
     private protected override bool FollowsInput => true;
 
-    /// <inheritdoc/>
-    protected override void ProcessRecord() => ForEach(Name, name =>
+    private protected override void ProcessItem() => ForEach(Name, name =>
         ConfirmAndSend($"user '{name}'", "Remove", "/v3/auth/user/delete", new UserRequest { Name = name }));
 }

@@ -1,5 +1,6 @@
 using System.Management.Automation;
 using Kv.PowerShell.Client.Json;
+using Kv.PowerShell.Errors;
 
 namespace Kv.PowerShell.Commands;
 
@@ -8,6 +9,9 @@ namespace Kv.PowerShell.Commands;
 [OutputType(typeof(void))]
 public sealed class RevokeKvRoleCommand : RoleGrantCommandBase
 {
+    private protected override bool IsAnswer(KvException error) =>
+        error.Message.Contains("role is not granted to the user");
+
     private protected override void Change(string user, string role)
     {
         var request = new UserRequest { Name = user, Role = role };

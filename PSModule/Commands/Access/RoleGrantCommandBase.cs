@@ -10,23 +10,23 @@ public abstract class RoleGrantCommandBase : KvConnectedCommandBase
     /// <summary>The names of the roles. By default, a piped role, or the roles of a piped user.</summary>
     [Parameter(Mandatory = true, Position = 0, ValueFromPipelineByPropertyName = true)]
     [Alias(nameof(KvRole.RoleName))]
-    [AllowEmptyCollection]
-    [ValidateNotNull]
+    [AllowNull, AllowEmptyString, AllowEmptyCollection]
+    [NotUnset]
     [ArgumentCompleter(typeof(KvRoleCompleter))]
     public string[] Role { get; set; } = [];
 
     /// <summary>The names of the users.</summary>
     [Parameter(Mandatory = true, Position = 1, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
     [Alias("Name")]
-    [ValidateNotNullOrEmpty]
+    [AllowNull, AllowEmptyString, AllowEmptyCollection]
+    [NotEmpty]
     [ArgumentCompleter(typeof(KvUserCompleter))]
     [NameTransformation]
     public string[] UserName { get; set; } = [];
 
     private protected override bool FollowsInput => true;
 
-    /// <inheritdoc/>
-    protected override void ProcessRecord()
+    private protected override void ProcessItem()
     {
         if (PipedItem is KvRole piped && IsPiped(nameof(UserName)))
         {

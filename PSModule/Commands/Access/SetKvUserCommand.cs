@@ -14,33 +14,35 @@ public sealed class SetKvUserCommand : KvConnectedCommandBase
 {
     /// <summary>The user's name.</summary>
     [Parameter(Mandatory = true, Position = 0, ParameterSetName = "Password", ValueFromPipelineByPropertyName = true)]
-    [ValidateNotNullOrEmpty]
+    [AllowNull, AllowEmptyString]
+    [NotEmpty]
     [ArgumentCompleter(typeof(KvUserCompleter))]
     public string Name { get; set; } = string.Empty;
 
     /// <summary>The new password.</summary>
     [Parameter(Mandatory = true, Position = 1, ParameterSetName = "Password", ValueFromPipelineByPropertyName = true)]
     [SecretTransformation]
-    [ValidateNotNull]
+    [AllowNull]
+    [NotEmpty]
     public SecureString? Password { get; set; }
 
     /// <summary>The user's name and new password.</summary>
     [Parameter(Mandatory = true, ParameterSetName = "Credential", ValueFromPipeline = true)]
     [CredentialTransformation]
-    [ValidateNotNull]
+    [AllowNull]
+    [NotEmpty]
     public PSCredential? Credential { get; set; }
 
     /// <summary>Your current password. With it, you can change your own password without being
     /// root.</summary>
     [Parameter]
     [SecretTransformation]
-    [ValidateNotNull]
+    [NotUnset]
     public SecureString? OldPassword { get; set; }
 
     private protected override bool FollowsInput => true;
 
-    /// <inheritdoc/>
-    protected override void ProcessRecord()
+    private protected override void ProcessItem()
     {
         var name = Credential?.UserName ?? Name;
         var password = new NetworkCredential(string.Empty, Credential?.Password ?? Password).Password;

@@ -16,15 +16,14 @@ public sealed class SyncKvAccessCommand : KvClusterCommandBase
     /// <summary>The file, in the form that Export-KvAccess writes.</summary>
     [Parameter(Mandatory = true, Position = 0)]
     [Alias("FilePath")]
-    [ValidateNotNullOrEmpty]
+    [AllowNull, AllowEmptyString]
+    [NotEmpty]
     public string Path { get; set; } = string.Empty;
 
     /// <summary>Removes the users, roles and grants that are not in the file.</summary>
     [Parameter]
     [UnsetTransformation(false)]
     public SwitchParameter Delete { get; set; }
-
-    private protected override bool IsWrite => true;
 
     private protected override void Act()
     {

@@ -7,11 +7,19 @@ namespace Kv.PowerShell.Commands;
 
 /// <summary>Refuses a typed time that has two meanings, and accepts the suffix UTC. A date with slashes begins with the month, because
 /// PowerShell converts dates to text that way.</summary>
-public sealed class TimeTransformationAttribute : ArgumentTransformationAttribute
+public sealed class TimeTransformationAttribute : ArgumentTransformationAttribute, IArgumentRule
 {
+    /// <summary>Stands for an empty argument. A script may pass the minimum itself, for "since ever".</summary>
+    private static readonly DateTime Unset = DateTime.MinValue.AddTicks(1);
+
     /// <inheritdoc/>
     public override object? Transform(EngineIntrinsics engineIntrinsics, object? inputData)
     {
+        if (KvValue.Plain(inputData) is null or "")
+        {
+            return Unset;
+        }
+
         if (KvValue.Plain(inputData) is not string text)
         {
             return inputData;
@@ -28,4 +36,7 @@ public sealed class TimeTransformationAttribute : ArgumentTransformationAttribut
             ? throw new ArgumentTransformationMetadataException($"'{text}' is ambiguous, because the clocks changed then. Add an offset such as +02:00, or UTC.")
             : text;
     }
+
+    string? IArgumentRule.FindProblem(object? argument) =>
+        Unset.Equals(argument) ? ArgumentRules.Empty : null;
 }

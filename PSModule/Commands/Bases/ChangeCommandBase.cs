@@ -14,14 +14,12 @@ internal interface ICommented
 /// <summary>Base class of the cmdlets that change many keys in one revision.</summary>
 public abstract class ChangeCommandBase : KvConnectedCommandBase, ICommented
 {
-    internal const int CommentLengthMax = 1000;
-
     /// <summary>The maximum number of differences in a prompt.</summary>
     private const int ShownMax = 20;
 
     /// <summary>Why the change is made, such as the id of a commit. Get-KvChange shows it.</summary>
     [Parameter]
-    [ValidateLength(0, CommentLengthMax)]
+    [CommentText]
     public string? Comment { get; set; }
 
     /// <summary>Writes a change that is too large for one revision in several. Other clients can then see a
@@ -35,8 +33,6 @@ public abstract class ChangeCommandBase : KvConnectedCommandBase, ICommented
     [Parameter]
     [UnsetTransformation(false)]
     public SwitchParameter Large { get; set; }
-
-    private protected override bool IsWrite => true;
 
     /// <summary>The way out of a conflict, if repeating the command would fail again.</summary>
     private protected virtual string? ConflictAdvice => null;

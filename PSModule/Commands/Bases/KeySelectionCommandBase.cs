@@ -20,15 +20,17 @@ public abstract class KeySelectionCommandBase : KvConnectedCommandBase
     /// piped keys, see about_Kv.</summary>
     [Parameter(ParameterSetName = ByKey, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
     [Parameter(ParameterSetName = ByPrefix, Position = 0, Mandatory = true, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
-    [AllowEmptyString]
     [SupportsWildcards]
     [ArgumentCompleter(typeof(KvKeyCompleter))]
     [NameTransformation]
+    [AllowNull, AllowEmptyString, AllowEmptyCollection]
+    [NotUnset]
     public virtual string[]? Key { get; set; }
 
     /// <summary>The exact names of the keys, without wildcards.</summary>
     [Parameter(ParameterSetName = ByLiteral, Mandatory = true, ValueFromPipelineByPropertyName = true)]
-    [ValidateNotNullOrEmpty]
+    [AllowNull, AllowEmptyString, AllowEmptyCollection]
+    [NotEmpty]
     [ArgumentCompleter(typeof(KvKeyCompleter))]
     [KeyTransformation]
     public string[]? LiteralKey { get; set; }
@@ -40,14 +42,14 @@ public abstract class KeySelectionCommandBase : KvConnectedCommandBase
 
     /// <summary>The first key of the range. By default, the first key of the store.</summary>
     [Parameter(ParameterSetName = ByRange, ValueFromPipelineByPropertyName = true)]
-    [ValidateNotNullOrEmpty]
+    [NotEmpty]
     [ArgumentCompleter(typeof(KvKeyCompleter))]
     [KeyTransformation]
     public string? From { get; set; }
 
     /// <summary>The first key after the range. By default, the range has no end.</summary>
     [Parameter(ParameterSetName = ByRange, ValueFromPipelineByPropertyName = true)]
-    [ValidateNotNullOrEmpty]
+    [NotEmpty]
     [ArgumentCompleter(typeof(KvKeyCompleter))]
     [KeyTransformation]
     public string? To { get; set; }
@@ -55,7 +57,8 @@ public abstract class KeySelectionCommandBase : KvConnectedCommandBase
     /// <summary>Keys from Get-KvKey or Watch-KvKey. They select exactly these keys, even if their names contain wildcard
     /// characters.</summary>
     [Parameter(ParameterSetName = ByRow, Position = 0, Mandatory = true, ValueFromPipeline = true)]
-    [ValidateNotNull]
+    [AllowNull, AllowEmptyCollection]
+    [NotEmpty]
     public KvRow[]? InputObject { get; set; }
 
     /// <summary>The parameter set that selects the keys. PowerShell also chooses the set of -Prefix for

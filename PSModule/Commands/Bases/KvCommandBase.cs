@@ -4,6 +4,7 @@ using System.Diagnostics;
 using System.Diagnostics.CodeAnalysis;
 using System.IO;
 using System.Management.Automation;
+using System.Management.Automation.Host;
 using System.Threading;
 using System.Threading.Tasks;
 using Kv.PowerShell.Errors;
@@ -18,11 +19,14 @@ public abstract class KvCommandBase : PSCmdlet, IDisposable
     private static readonly TimeSpan ProgramInterval = TimeSpan.FromMilliseconds(500);
 
     private readonly CancellationTokenSource _stop = new();
+    private readonly List<ErrorRecord> _gaps = [];
 
     /// <summary>The caller's preference, if <see cref="BeginProcessing"/> has replaced it.</summary>
     private ActionPreference? _errorAction;
 
-    private protected KvCommandBase() => BindingErrors.Observe();
+    private protected KvCommandBase()
+    {
+    }
 
     /// <summary>Canceled when the user stops the command and when the command ends.</summary>
     internal CancellationToken Stop => _stop.Token;
@@ -32,17 +36,6 @@ public abstract class KvCommandBase : PSCmdlet, IDisposable
 
     /// <summary>The current pipeline item.</summary>
     private protected object? PipedItem => Engine.PipedItem(this)?.BaseObject;
-
-    /// <summary>True if the statements after this command are unsafe unless it succeeds.</summary>
-    private protected virtual bool IsPrecondition => IsWrite;
-
-    /// <summary>True if the cmdlet writes keys or files. Each of its errors ends the script, unless the
-    /// caller passes -ErrorAction. <see cref="Writes"/> reads it without any arguments or session.</summary>
-    private protected virtual bool IsWrite => false;
-
-    /// <summary>For a cmdlet that removes things: the error for a thing that is already absent, which does
-    /// not end the script.</summary>
-    private protected virtual string? AbsenceErrorId => null;
 
     /// <summary>True if the cmdlet reads things that may not exist. Scripts take its missing output for a
     /// missing thing.</summary>
@@ -63,13 +56,6 @@ public abstract class KvCommandBase : PSCmdlet, IDisposable
     private protected bool StopsAtExpectedErrors =>
         (_errorAction ?? Engine.ErrorActionOf(this)) is ActionPreference.Stop or ActionPreference.Inquire;
 
-    /// <summary>True if the cmdlet of this class writes keys or files.</summary>
-    internal static bool Writes(Type cmdlet)
-    {
-        using var command = (KvCommandBase)Activator.CreateInstance(cmdlet);
-        return command.IsWrite;
-    }
-
     /// <inheritdoc/>
     public void Dispose()
     {
@@ -88,15 +74,56 @@ public abstract class KvCommandBase : PSCmdlet, IDisposable
         }
     }
 
-    /// <summary>Makes a piped item that PowerShell cannot bind end a write. PowerShell reports such an item
-    /// itself, and would skip it.</summary>
-    protected override void BeginProcessing()
+    /// <inheritdoc/>
+    protected sealed override void BeginProcessing()
     {
-        if (IsWrite && MyInvocation.ExpectingInput && !ToleratesErrors)
+        if (FindInvalidArgument() is { } invalid)
+        {
+            EndScript(invalid.ToErrorRecord(null), ScriptEnd.WithTry);
+        }
+
+        // PowerShell itself reports a piped item that it cannot bind, and would skip that item.
+        if (MyInvocation.ExpectingInput && !ToleratesErrors)
         {
             _errorAction = Engine.ErrorActionOf(this);
             Engine.StopAtErrors(this);
         }
+
+        RunStage(static command => command.BeginCommand());
+    }
+
+    /// <inheritdoc/>
+    protected sealed override void ProcessRecord()
+    {
+        if (MyInvocation.ExpectingInput && FindInvalidArgument() is { } invalid)
+        {
+            ReportItem(invalid.ToErrorRecord(PipedItem), isAnswer: false);
+            return;
+        }
+
+        RunStage(static command => command.ProcessItem());
+    }
+
+    /// <inheritdoc/>
+    protected sealed override void EndProcessing()
+    {
+        RunStage(static command => command.EndCommand());
+        _gaps.ForEach(gap => ReportItem(gap, isAnswer: false));
+    }
+
+    /// <summary>Runs before the first piped item.</summary>
+    private protected virtual void BeginCommand()
+    {
+    }
+
+    /// <summary>Runs for each piped item, or once without a pipeline.</summary>
+    private protected virtual void ProcessItem()
+    {
+    }
+
+    /// <summary>Runs after the last piped item.</summary>
+    private protected virtual void EndCommand()
+    {
     }
 
     /// <summary>Only cancels, since it does not run on the pipeline thread.</summary>
@@ -242,26 +269,42 @@ public abstract class KvCommandBase : PSCmdlet, IDisposable
         }
     });
 
-    /// <summary>Writes the error of one item. Ends the command if no other item can succeed.</summary>
+    /// <summary>Reports the error of one item. A failure ends the script, unless the caller has passed
+    /// -ErrorAction. Even then, it ends the command if no other item can succeed.</summary>
     internal void Report(KvException failure, object? target)
     {
-        var isExpected = failure.IsExpected || failure.ErrorId == AbsenceErrorId;
-        var isFailedWrite = IsWrite && !isExpected && !ToleratesErrors;
-        if (failure.EndsCommand || isFailedWrite || EndsScript(failure))
+        if (failure.EndsCommand || EndsScript(failure))
         {
             End(failure, target);
         }
 
-        if (_errorAction is not { } preference)
-        {
-            WriteError(failure.ToErrorRecord(target));
-            return;
-        }
-
-        Engine.SetErrorAction(this, preference);
-        WriteError(failure.ToErrorRecord(target));
-        Engine.StopAtErrors(this);
+        ReportItem(failure.ToErrorRecord(target), IsAnswer(failure));
     }
+
+    /// <summary>Reports that a part of the output is missing, such as that of one member. The failure ends
+    /// the script only after the other parts, which are what an operator needs in an outage.</summary>
+    internal void ReportGap(KvException failure, object? target) => _gaps.Add(failure.ToErrorRecord(target));
+
+    /// <summary>Reads one part of the output, and reports a failure with <see cref="ReportGap"/>.</summary>
+    private protected void TryPart(object? target, Action read)
+    {
+        try
+        {
+            read();
+        }
+        catch (KvException failure)
+        {
+            ReportGap(failure, target);
+        }
+    }
+
+    /// <summary>True for an error that is no failure, so that the script continues: a false condition, or the
+    /// absence of a thing that the command looks for or would remove.</summary>
+    private protected virtual bool IsAnswer(KvException error) => error.IsExpected
+        || (error is KvNotFoundException && MyInvocation.MyCommand is CmdletInfo
+        {
+            Verb: VerbsCommon.Get or VerbsCommon.Remove or VerbsLifecycle.Stop,
+        });
 
     /// <summary>Writes a line to the console, but not to the pipeline.</summary>
     private protected void Say(string line) =>
@@ -277,22 +320,61 @@ public abstract class KvCommandBase : PSCmdlet, IDisposable
     {
         if (EndsScript(failure))
         {
-            EndScript(failure.ToErrorRecord(target));
+            EndScript(failure.ToErrorRecord(target), ScriptEnd.WithTry);
         }
 
         End(failure.ToErrorRecord(target));
         throw failure;
     }
 
-    /// <summary>Ends the command, and after a failed precondition also the script.</summary>
+    /// <summary>Ends the script, or with -ErrorAction only the command.</summary>
     private protected void End(ErrorRecord error)
     {
-        if (IsPrecondition && !ToleratesErrors)
+        if (!ToleratesErrors)
         {
-            EndScript(error);
+            EndScript(error, ScriptEnd.WithErrorAction);
         }
 
         ThrowTerminatingError(error);
+    }
+
+    private KvValueException? FindInvalidArgument() =>
+        ArgumentRules.FindProblem(GetType(), MyInvocation.BoundParameters);
+
+    /// <summary>An exception that left the cmdlet would end only the statement.</summary>
+    private void RunStage(Action<KvCommandBase> stage)
+    {
+        try
+        {
+            stage(this);
+        }
+        catch (KvException failure)
+        {
+            End(failure, null);
+        }
+        catch (Exception problem) when (problem is PSInvalidOperationException or HostException)
+        {
+            // The host cannot ask for a confirmation.
+            End(new ErrorRecord(((IContainsErrorRecord)problem).ErrorRecord, problem));
+        }
+    }
+
+    private void ReportItem(ErrorRecord error, bool isAnswer)
+    {
+        if (!isAnswer && !ToleratesErrors)
+        {
+            EndScript(error, ScriptEnd.WithErrorAction);
+        }
+
+        if (_errorAction is not { } preference)
+        {
+            WriteError(error);
+            return;
+        }
+
+        Engine.SetErrorAction(this, preference);
+        WriteError(error);
+        Engine.StopAtErrors(this);
     }
 
     private bool Shows(string parameter, string preference) =>
@@ -301,8 +383,13 @@ public abstract class KvCommandBase : PSCmdlet, IDisposable
 
     /// <summary>A terminating error ends only its statement. This reports the error as with -ErrorAction
     /// Stop, which also ends the script unless it catches the error.</summary>
-    private void EndScript(ErrorRecord error)
+    private void EndScript(ErrorRecord error, string wayOut)
     {
+        if (!StopsAtExpectedErrors)
+        {
+            ScriptEnd.Explain(error, wayOut);
+        }
+
         Engine.StopAtErrors(this);
         WriteError(error);
     }

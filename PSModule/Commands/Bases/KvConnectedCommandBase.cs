@@ -24,14 +24,14 @@ public abstract class KvConnectedCommandBase : KvCommandBase
     /// <summary>The connection to use, or the name of its cluster. By default, that of the
     /// runspace.</summary>
     [Parameter]
-    [ValidateNotNull]
+    [NotUnset]
     [ConnectionName]
     public virtual KvConnection? Connection { get; set; }
 
     /// <summary>The time limit for one request, in seconds. By default, that of Connect-KvCluster.</summary>
     [Parameter]
     [DurationTransformation]
-    [ValidateRange(1, Duration.WaitSecondsMax)]
+    [Within(1, Duration.WaitSecondsMax)]
     public virtual int TimeoutSec { get; set; }
 
     /// <summary>The connection for the current pipeline item.</summary>
@@ -44,7 +44,7 @@ public abstract class KvConnectedCommandBase : KvCommandBase
                 UseOriginOf([PipedItem, .. MyInvocation.BoundParameters.Values]);
             }
 
-            return _used ?? throw new InvalidOperationException("BeginProcessing has not run yet.");
+            return _used ?? throw new InvalidOperationException("BeginCommand has not run yet.");
         }
     }
 
@@ -57,10 +57,9 @@ public abstract class KvConnectedCommandBase : KvCommandBase
     /// <summary>True if a connection may still arrive from the pipeline.</summary>
     private protected virtual bool AwaitsConnection => false;
 
-    /// <inheritdoc/>
-    protected override void BeginProcessing()
+    private protected override void BeginCommand()
     {
-        base.BeginProcessing();
+        base.BeginCommand();
         _typed = [.. MyInvocation.BoundParameters.Where(p => !IsComputed(p)).Select(static p => p.Key)];
         _default = Session.Default;
         _showsDetails = ShowsDetails;
@@ -71,7 +70,7 @@ public abstract class KvConnectedCommandBase : KvCommandBase
     }
 
     /// <summary>True if the parameter has one value for the whole command, which is therefore already
-    /// available in BeginProcessing.</summary>
+    /// available in BeginCommand.</summary>
     private protected bool IsTyped(string parameter) => _typed.Contains(parameter);
 
     /// <summary>True if the parameter's value comes from the pipeline, directly or through a script block.
@@ -296,18 +295,17 @@ public abstract class KvClusterCommandBase : KvConnectedCommandBase
     /// <summary>The connection to use, or the name of its cluster. By default, that of the
     /// runspace.</summary>
     [Parameter(ValueFromPipeline = true)]
-    [ValidateNotNull]
+    [NotUnset]
     [ConnectionTransformation]
     [ConnectionName]
     public override KvConnection? Connection { get; set; }
 
     /// <summary>Does nothing, since a piped connection is not bound yet.</summary>
-    protected override void BeginProcessing()
+    private protected override void BeginCommand()
     {
     }
 
-    /// <inheritdoc/>
-    protected override void ProcessRecord()
+    private protected override void ProcessItem()
     {
         Use();
         Try(Used, Act);

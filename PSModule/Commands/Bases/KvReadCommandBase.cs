@@ -11,14 +11,14 @@ public abstract class KvReadCommandBase : KvConnectedCommandBase
 
     /// <summary>A connection from the pipeline.</summary>
     [Parameter(ParameterSetName = ByConnection, Mandatory = true, ValueFromPipeline = true)]
-    [ValidateNotNull]
+    [AllowNull]
+    [NotEmpty]
     [ConnectionTransformation]
     public KvConnection? GivenConnection { get; set; }
 
     private protected override bool AwaitsConnection => MyInvocation.ExpectingInput || GivenConnection is not null;
 
-    /// <inheritdoc/>
-    protected override void ProcessRecord()
+    private protected override void ProcessItem()
     {
         if (!FollowsInput)
         {

@@ -32,24 +32,22 @@ public abstract class KvStreamingCommandBase : KvConnectedCommandBase
 
     /// <summary>The name of the job.</summary>
     [Parameter]
-    [ValidateNotNullOrEmpty]
+    [NotEmpty]
     public string? JobName { get; set; }
 
     /// <summary>How long a watch waits for an unavailable cluster.</summary>
     private protected TimeSpan OutageLimit => GivenTimeout ?? Durations.Forever;
 
-    /// <inheritdoc/>
-    protected sealed override void BeginProcessing()
+    private protected sealed override void BeginCommand()
     {
-        base.BeginProcessing();
+        base.BeginCommand();
         _given = MyInvocation.BoundParameters
             .Where(p => IsTyped(p.Key))
             .ToDictionary(static p => p.Key, static p => p.Value);
         _hasComputed = _given.Count < MyInvocation.BoundParameters.Count;
     }
 
-    /// <inheritdoc/>
-    protected sealed override void ProcessRecord()
+    private protected sealed override void ProcessItem()
     {
         if (!AsJob)
         {
@@ -71,8 +69,7 @@ public abstract class KvStreamingCommandBase : KvConnectedCommandBase
         }
     }
 
-    /// <inheritdoc/>
-    protected sealed override void EndProcessing()
+    private protected sealed override void EndCommand()
     {
         if (!AsJob)
         {

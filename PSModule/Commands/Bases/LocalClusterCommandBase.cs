@@ -22,23 +22,25 @@ public abstract class LocalClusterCommandBase : KvCommandBase
     /// <summary>The names of the clusters, with wildcards.</summary>
     [Parameter(Mandatory = true, Position = 0, ParameterSetName = ByName, ValueFromPipeline = true)]
     [SupportsWildcards]
-    [ValidateNotNullOrEmpty]
+    [AllowNull, AllowEmptyString, AllowEmptyCollection]
+    [NotEmpty]
     [NameTransformation]
     public string[] Name { get; set; } = [];
 
     /// <summary>The folders of the clusters.</summary>
     [Parameter(Mandatory = true, ParameterSetName = ByPath, ValueFromPipelineByPropertyName = true)]
     [Alias("ClusterPath")]
-    [ValidateNotNullOrEmpty]
+    [AllowNull, AllowEmptyString, AllowEmptyCollection]
+    [NotEmpty]
     public string[] Path { get; set; } = [];
 
     /// <summary>Nodes of the clusters, from New-KvCluster or Get-KvNode. Each cluster is processed once.</summary>
     [Parameter(Mandatory = true, ParameterSetName = ByNode, ValueFromPipeline = true)]
-    [ValidateNotNullOrEmpty]
+    [AllowNull, AllowEmptyCollection]
+    [NotEmpty]
     public KvNode[] InputObject { get; set; } = [];
 
-    /// <inheritdoc/>
-    protected override void ProcessRecord() => Try(ParameterSetName switch { ByPath => Path, ByNode => InputObject, _ => Name }, () =>
+    private protected override void ProcessItem() => Try(ParameterSetName switch { ByPath => Path, ByNode => InputObject, _ => Name }, () =>
     {
         foreach (var cluster in Selected().Where(c => _folders.Add(c.Folder)))
         {
@@ -58,6 +60,6 @@ public abstract class LocalClusterCommandBase : KvCommandBase
     };
 
     private List<LocalCluster> Named(string name) =>
-        NamePatterns.Find(ClusterStore.Clusters(Session, null, failure => Report(failure, null)), static c => c.Name, name, () => Report(
+        NamePatterns.Find(ClusterStore.Clusters(Session, null, failure => ReportGap(failure, null)), static c => c.Name, name, () => Report(
             new KvNotFoundException(KvErrorId.NodeNotFound, $"There is no local cluster '{name}'."), name));
 }

@@ -10,7 +10,7 @@ public abstract class NodeProgramCommandBase : KvCommandBase
     /// <summary>The kvnode program. By default, it is searched for in the variable KVNODE, the folder next to the module's, the
     /// PATH, and the module's package.</summary>
     [Parameter]
-    [ValidateNotNullOrEmpty]
+    [NotEmpty]
     public string? NodePath { get; set; }
 
     /// <summary>The full path of the program.</summary>

@@ -35,13 +35,10 @@ public abstract class QueueCommandBase : KvConnectedCommandBase
     [CheckedByCmdlet(typeof(int), IsDuration = true)]
     public override int TimeoutSec { get; set; }
 
-    private protected override bool IsPrecondition => true;
-
     /// <summary>How long to wait behind other clients.</summary>
     private protected TimeSpan WaitTime => NoWait ? TimeSpan.Zero : GivenTimeout ?? Durations.Forever;
 
-    /// <inheritdoc/>
-    protected override void BeginProcessing()
+    private protected override void BeginCommand()
     {
         CheckArgument(
             nameof(Connection),
@@ -53,9 +50,9 @@ public abstract class QueueCommandBase : KvConnectedCommandBase
             "a time from one second to 24 days, such as 30 or 5m");
         CheckArgument(
             nameof(TimeToLive),
-            ValidateTimeToLiveAttribute.IsValid(TimeToLive),
+            TimeToLiveAttribute.IsValid(TimeToLive),
             "a time above 0 and up to 9,000,000,000 seconds, such as 60 or 30m");
-        base.BeginProcessing();
+        base.BeginCommand();
     }
 
     /// <summary>Ends the command and the script if an argument was given and is invalid.</summary>
@@ -65,24 +62,6 @@ public abstract class QueueCommandBase : KvConnectedCommandBase
         {
             var message = $"The argument of -{parameter} is empty or invalid. It must be {expected}.";
             End(KvValueException.InvalidArgument(message), null);
-        }
-    }
-
-    /// <summary>Runs an acquisition. Its failure ends the command, unless -ErrorAction says
-    /// otherwise.</summary>
-    private protected void Require(string name, Action acquire)
-    {
-        try
-        {
-            acquire();
-        }
-        catch (KvException failure) when (ToleratesErrors || (!IsPrecondition && MyInvocation.ExpectingInput))
-        {
-            Report(failure, name);
-        }
-        catch (KvException failure)
-        {
-            End(failure, name);
         }
     }
 

@@ -19,7 +19,8 @@ public sealed class NewKvCertificateCommand : NodeProgramCommandBase
 
     /// <summary>The certificate file. The private key is written to a file next to it that ends in .key.</summary>
     [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
-    [ValidateNotNullOrEmpty]
+    [AllowNull, AllowEmptyString]
+    [NotEmpty]
     [NameTransformation]
     public string Path { get; set; } = string.Empty;
 
@@ -30,29 +31,29 @@ public sealed class NewKvCertificateCommand : NodeProgramCommandBase
     /// <summary>The certificate of the authority that signs the new one; its key must be next to it. By default, the certificate
     /// is self-signed.</summary>
     [Parameter(ParameterSetName = Signed, ValueFromPipelineByPropertyName = true)]
-    [ValidateNotNullOrEmpty]
+    [NotEmpty]
     public string? SignedBy { get; set; }
 
     /// <summary>The key of -SignedBy, if it is in another place.</summary>
     [Parameter(ParameterSetName = Signed)]
-    [ValidateNotNullOrEmpty]
+    [NotEmpty]
     public string? SignerKey { get; set; }
 
     /// <summary>The host names and addresses of the node. A client certificate needs none.</summary>
     [Parameter(ParameterSetName = Signed, ValueFromPipelineByPropertyName = true)]
-    [ValidateNotNullOrEmpty]
+    [NotEmpty]
     public string[]? HostName { get; set; }
 
     /// <summary>The common name of the certificate; for a client, the user's name. By default, the file name.</summary>
     [Parameter(ValueFromPipelineByPropertyName = true)]
-    [ValidateNotNullOrEmpty]
+    [NotEmpty]
     public string? CommonName { get; set; }
 
     /// <summary>The validity in days. By default, 3650 for an authority and 825 for other certificates, but never longer than the
     /// authority's.</summary>
     [Parameter]
     [DurationTransformation(InDays = true)]
-    [ValidateRange(1, 36500)]
+    [Within(1, 36500)]
     public int ValidDay { get; set; }
 
     /// <summary>Also writes a PFX file without a password, which Windows PowerShell needs.</summary>
@@ -64,10 +65,7 @@ public sealed class NewKvCertificateCommand : NodeProgramCommandBase
     [UnsetTransformation(false)]
     public SwitchParameter Force { get; set; }
 
-    private protected override bool IsWrite => true;
-
-    /// <inheritdoc/>
-    protected override void ProcessRecord()
+    private protected override void ProcessItem()
     {
         var path = FullPath(Path);
         if (!ShouldProcess(path, Authority ? "Create a certificate authority" : "Create a certificate"))

@@ -21,7 +21,7 @@ public sealed class AddKvClusterNodeCommand : LocalClusterCommandBase
     /// <summary>The connection for adding the member. By default, the default connection if it belongs to this cluster, otherwise
     /// a temporary one.</summary>
     [Parameter]
-    [ValidateNotNull]
+    [NotUnset]
     [ConnectionName]
     public KvConnection? Connection { get; set; }
 
@@ -29,10 +29,8 @@ public sealed class AddKvClusterNodeCommand : LocalClusterCommandBase
     /// connected for a few seconds.</summary>
     [Parameter]
     [DurationTransformation]
-    [ValidateRange(1, Duration.WaitSecondsMax)]
+    [Within(1, Duration.WaitSecondsMax)]
     public int TimeoutSec { get; set; } = 30;
-
-    private protected override bool IsWrite => true;
 
     private protected override void Act(LocalCluster cluster) =>
         TryFiles(cluster.Folder, KvErrorId.ClusterFileFailed, () => AddNode(cluster));

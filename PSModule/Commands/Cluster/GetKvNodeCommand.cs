@@ -13,7 +13,7 @@ public sealed class GetKvNodeCommand : KvCommandBase
     /// <summary>The names of the nodes, with wildcards.</summary>
     [Parameter(Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
     [SupportsWildcards]
-    [ValidateNotNullOrEmpty]
+    [NotEmpty]
     [ArgumentCompleter(typeof(KvNodeCompleter))]
     [NameTransformation]
     public string[]? Name { get; set; }
@@ -21,7 +21,7 @@ public sealed class GetKvNodeCommand : KvCommandBase
     /// <summary>The cluster folders to search, instead of all known ones.</summary>
     [Parameter(ValueFromPipelineByPropertyName = true)]
     [Alias("ClusterPath")]
-    [ValidateNotNullOrEmpty]
+    [NotEmpty]
     public string[]? Path { get; set; }
 
     /// <summary>PowerShell also converts a piped row that only supplies -Path to a name, such as
@@ -30,8 +30,7 @@ public sealed class GetKvNodeCommand : KvCommandBase
         Path is not null && Name is { Length: 1 } names
         && names[0].StartsWith("@{", StringComparison.Ordinal);
 
-    /// <inheritdoc/>
-    protected override void ProcessRecord() => Try((object?)Path ?? Name, () =>
+    private protected override void ProcessItem() => Try((object?)Path ?? Name, () =>
     {
         var names = Name is null || HasRowAsName ? ["*"] : Name;
         foreach (var node in NodeSelectionCommandBase.Find(this, Path?.Select(FullPath).ToArray(), names))

@@ -23,35 +23,36 @@ public sealed class NewKvClusterCommand : NodeProgramCommandBase
 
     /// <summary>The number of nodes on this machine.</summary>
     [Parameter(ParameterSetName = Local, ValueFromPipelineByPropertyName = true)]
-    [ValidateRange(1, 9)]
+    [Within(1, 9)]
     public int Count { get; set; } = 3;
 
     /// <summary>The host names. Each host gets one node.</summary>
     [Parameter(ParameterSetName = Hosts, Mandatory = true, ValueFromPipelineByPropertyName = true)]
-    [ValidateNotNullOrEmpty]
+    [AllowNull, AllowEmptyString, AllowEmptyCollection]
+    [NotEmpty]
     public string[]? HostName { get; set; }
 
     /// <summary>The name of the cluster. By default, the next free name.</summary>
     [Parameter(Position = 0, ValueFromPipelineByPropertyName = true)]
-    [ValidatePattern("^[A-Za-z0-9][A-Za-z0-9._-]*$")]
+    [PlainName]
     public string? Name { get; set; }
 
     /// <summary>The folder of the cluster. By default, a folder with the cluster's name where local clusters are
     /// stored.</summary>
     [Parameter(ValueFromPipelineByPropertyName = true)]
-    [ValidateNotNullOrEmpty]
+    [NotEmpty]
     public string? Path { get; set; }
 
     /// <summary>The URL of a discovery token, such as from New-KvDiscoveryToken. The nodes use it to find each other and nodes on
     /// other machines.</summary>
     [Parameter(ValueFromPipelineByPropertyName = true)]
     [Alias("Url")]
-    [ValidateNotNullOrEmpty]
+    [NotEmpty]
     public string? Discovery { get; set; }
 
     /// <summary>Backs up the cluster continuously to this directory, or to s3://bucket/prefix.</summary>
     [Parameter(ValueFromPipelineByPropertyName = true)]
-    [ValidateNotNullOrEmpty]
+    [NotEmpty]
     public string? BackupTo { get; set; }
 
     /// <summary>Uses TLS on the client and peer ports, with certificates from a new certificate authority for this
@@ -61,23 +62,20 @@ public sealed class NewKvClusterCommand : NodeProgramCommandBase
 
     /// <summary>The client port on every host.</summary>
     [Parameter(ParameterSetName = Hosts)]
-    [ValidateRange(1, 65535)]
+    [Within(1, 65535)]
     public int ClientPort { get; set; } = 2379;
 
     /// <summary>The peer port on every host.</summary>
     [Parameter(ParameterSetName = Hosts)]
-    [ValidateRange(1, 65535)]
+    [Within(1, 65535)]
     public int PeerPort { get; set; } = 2380;
 
     /// <summary>The data directory on every host.</summary>
     [Parameter(ParameterSetName = Hosts)]
-    [ValidateNotNullOrEmpty]
+    [NotEmpty]
     public string? DataDirectory { get; set; }
 
-    private protected override bool IsWrite => true;
-
-    /// <inheritdoc/>
-    protected override void ProcessRecord()
+    private protected override void ProcessItem()
     {
         if (ParameterSetName == Hosts)
         {
@@ -90,8 +88,7 @@ public sealed class NewKvClusterCommand : NodeProgramCommandBase
         }
     }
 
-    /// <inheritdoc/>
-    protected override void EndProcessing()
+    private protected override void EndCommand()
     {
         var hosts = _hosts.Distinct(StringComparer.OrdinalIgnoreCase).ToList();
         if (hosts.Count > 0 && Tls)

@@ -19,26 +19,28 @@ public abstract class NodeSelectionCommandBase : KvCommandBase
     /// <summary>The names of the nodes, with wildcards.</summary>
     [Parameter(ParameterSetName = ByName, Mandatory = true, Position = 0, ValueFromPipeline = true)]
     [SupportsWildcards]
-    [ValidateNotNullOrEmpty]
+    [AllowNull, AllowEmptyString, AllowEmptyCollection]
+    [NotEmpty]
     [ArgumentCompleter(typeof(KvNodeCompleter))]
     [NameTransformation]
     public string[]? Name { get; set; }
 
     /// <summary>The cluster folders to search, instead of all known ones.</summary>
     [Parameter(ParameterSetName = ByName)]
-    [ValidateNotNullOrEmpty]
+    [NotEmpty]
     public string[]? Path { get; set; }
 
     /// <summary>Nodes from New-KvCluster or Get-KvNode.</summary>
     [Parameter(ParameterSetName = ByNode, Mandatory = true, ValueFromPipeline = true)]
-    [ValidateNotNullOrEmpty]
+    [AllowNull, AllowEmptyCollection]
+    [NotEmpty]
     public KvNode[]? InputObject { get; set; }
 
     /// <summary>The selected nodes without duplicates, in their current state.</summary>
     private protected IEnumerable<KvNode> Selected => _nodes.Distinct();
 
     /// <summary>Only collects the nodes; those of one cluster are handled together at the end.</summary>
-    protected override void ProcessRecord() => Try((object?)Name ?? InputObject, () =>
+    private protected override void ProcessItem() => Try((object?)Name ?? InputObject, () =>
     {
         if (ParameterSetName == ByNode)
         {
@@ -55,7 +57,7 @@ public abstract class NodeSelectionCommandBase : KvCommandBase
     /// <param name="names">The names or patterns.</param>
     internal static IEnumerable<KvNode> Find(KvCommandBase command, IReadOnlyCollection<string>? folders, string[] names)
     {
-        var known = ClusterStore.Clusters(Session, folders, failure => command.Report(failure, null)).SelectMany(static c => c.Nodes()).ToList();
+        var known = ClusterStore.Clusters(Session, folders, failure => command.ReportGap(failure, null)).SelectMany(static c => c.Nodes()).ToList();
         return names.SelectMany(name => NamePatterns.Find(known, static n => n.Name, name, () => command.Report(
             new KvNotFoundException(KvErrorId.NodeNotFound, $"There is no local node '{name}'."), name)));
     }

@@ -11,13 +11,13 @@ public abstract class NodeStartCommandBase : NodeSelectionCommandBase
     /// <summary>The kvnode program. By default, it is searched for in the variable KVNODE, the folder next to the module's, the
     /// PATH, and the module's package.</summary>
     [Parameter]
-    [ValidateNotNullOrEmpty]
+    [NotEmpty]
     public string? NodePath { get; set; }
 
     /// <summary>Additional flags for the program. The node keeps them for its later starts, and a flag
     /// replaces a kept one of the same name.</summary>
     [Parameter]
-    [ValidateNotNull]
+    [NotUnset]
     public string[]? ArgumentList { get; set; }
 
     /// <summary>Discards the flags that the node has kept from earlier starts.</summary>
@@ -28,15 +28,14 @@ public abstract class NodeStartCommandBase : NodeSelectionCommandBase
     /// <summary>The seconds to wait until the nodes are ready.</summary>
     [Parameter]
     [DurationTransformation]
-    [ValidateRange(1, Duration.WaitSecondsMax)]
+    [Within(1, Duration.WaitSecondsMax)]
     public int TimeoutSec { get; set; } = 30;
 
     /// <summary>Returns the nodes.</summary>
     [Parameter]
     public SwitchParameter PassThru { get; set; }
 
-    /// <inheritdoc/>
-    protected override void EndProcessing()
+    private protected override void EndCommand()
     {
         var nodes = Selected.ToList();
         if (nodes.Count > 0)

@@ -20,10 +20,6 @@ public sealed class RemoveKvClusterCommand : LocalClusterCommandBase
     [UnsetTransformation(false)]
     public SwitchParameter Force { get; set; }
 
-    private protected override bool IsWrite => true;
-
-    private protected override string AbsenceErrorId => KvErrorId.NodeNotFound;
-
     private protected override void Act(LocalCluster cluster)
     {
         var running = cluster.Nodes().Where(static n => n.State == KvNodeState.Running).ToList();

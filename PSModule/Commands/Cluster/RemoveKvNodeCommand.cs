@@ -15,22 +15,17 @@ public sealed class RemoveKvNodeCommand : NodeSelectionCommandBase
     /// <summary>The connection for removing the member. By default, the default connection if it belongs to the node's cluster,
     /// otherwise a temporary one.</summary>
     [Parameter]
-    [ValidateNotNull]
+    [NotUnset]
     [ConnectionName]
     public KvConnection? Connection { get; set; }
 
     /// <summary>The seconds to wait until the cluster accepts the removal, and then until the node stops.</summary>
     [Parameter]
     [DurationTransformation]
-    [ValidateRange(1, Duration.WaitSecondsMax)]
+    [Within(1, Duration.WaitSecondsMax)]
     public int TimeoutSec { get; set; } = 30;
 
-    private protected override bool IsWrite => true;
-
-    private protected override string AbsenceErrorId => KvErrorId.NodeNotFound;
-
-    /// <inheritdoc/>
-    protected override void EndProcessing()
+    private protected override void EndCommand()
     {
         foreach (var node in Selected)
         {

@@ -14,9 +14,6 @@ public sealed class StartKvNodeCommand : NodeStartCommandBase
     [Parameter]
     public SwitchParameter NoWait { get; set; }
 
-    /// <summary>A script must not rely on flags that a running node has not received.</summary>
-    private protected override bool IsPrecondition => ArgumentList is not null || ResetArgumentList;
-
     private protected override void Start(List<KvNode> nodes, NodeStarter starter)
     {
         var started = starter.Start(nodes.Where(n => n.State == KvNodeState.Running || ShouldProcess(n.Name, "Start")));

@@ -13,7 +13,7 @@ public sealed class StopKvNodeCommand : NodeSelectionCommandBase
     /// <summary>The seconds a node may take to stop before it is killed.</summary>
     [Parameter]
     [DurationTransformation]
-    [ValidateRange(1, Duration.WaitSecondsMax)]
+    [Within(1, Duration.WaitSecondsMax)]
     public int TimeoutSec { get; set; } = 10;
 
     /// <summary>Kills the nodes immediately, to simulate a crash.</summary>
@@ -25,8 +25,7 @@ public sealed class StopKvNodeCommand : NodeSelectionCommandBase
     [Parameter]
     public SwitchParameter PassThru { get; set; }
 
-    /// <inheritdoc/>
-    protected override void EndProcessing()
+    private protected override void EndCommand()
     {
         var nodes = Selected.ToList();
         var stopper = new NodeStopper(this, Force, TimeoutSec);

@@ -24,13 +24,14 @@ public sealed class WaitKvClusterCommand : KvCommandBase
     /// <summary>Nodes of the cluster. Without nodes and -Connection, the cmdlet uses the local cluster most recently started in
     /// this session if it is in a pipeline, otherwise the default connection.</summary>
     [Parameter(ParameterSetName = nameof(InputObject), ValueFromPipeline = true)]
-    [ValidateNotNull]
+    [NotUnset]
     public KvNode[] InputObject { get; set; } = [];
 
     /// <summary>A connection to the cluster.</summary>
     [Parameter(ParameterSetName = nameof(InputObject))]
     [Parameter(ParameterSetName = nameof(Connection), Mandatory = true, ValueFromPipeline = true)]
-    [ValidateNotNull]
+    [AllowNull]
+    [NotEmpty]
     [ConnectionTransformation]
     [ConnectionName]
     public KvConnection? Connection { get; set; }
@@ -38,11 +39,10 @@ public sealed class WaitKvClusterCommand : KvCommandBase
     /// <summary>The seconds to wait.</summary>
     [Parameter]
     [DurationTransformation]
-    [ValidateRange(1, Duration.WaitSecondsMax)]
+    [Within(1, Duration.WaitSecondsMax)]
     public int TimeoutSec { get; set; } = 60;
 
-    /// <inheritdoc/>
-    protected override void ProcessRecord()
+    private protected override void ProcessItem()
     {
         _nodes.AddRange(InputObject);
         if (Connection is not null && _nodes.Count == 0)
@@ -52,8 +52,7 @@ public sealed class WaitKvClusterCommand : KvCommandBase
         }
     }
 
-    /// <inheritdoc/>
-    protected override void EndProcessing()
+    private protected override void EndCommand()
     {
         if (_hasWaited && _nodes.Count == 0)
         {

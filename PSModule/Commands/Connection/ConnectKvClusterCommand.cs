@@ -188,13 +188,9 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
     [KeyTransformation]
     public string? Prefix { get; set; }
 
-    /// <summary>The next statement would use an earlier connection, as the default or from a
-    /// variable.</summary>
-    private protected override bool IsPrecondition => KvSession.Current?.Connections().Length > 0;
-
     /// <summary>Checks the arguments. Validation attributes cannot do that, because their errors end only the
     /// statement, and the script would continue with the earlier connection.</summary>
-    protected override void BeginProcessing()
+    private protected override void BeginCommand()
     {
         _startedBefore = Session.LastStarted;
         RequireValues(MyInvocation.BoundParameters.Keys.Except(CommonParameters));
@@ -205,8 +201,7 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
         RequireRange(nameof(MaximumRetryCount), MaximumRetryCount, 0, RetryCountMax);
     }
 
-    /// <inheritdoc/>
-    protected override void ProcessRecord()
+    private protected override void ProcessItem()
     {
         _hasInput = true;
         RequireValues([nameof(CertificateFile), nameof(KeyFile)]);
@@ -231,8 +226,7 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
         }
     }
 
-    /// <inheritdoc/>
-    protected override void EndProcessing()
+    private protected override void EndCommand()
     {
         if (!_hasInput)
         {

@@ -15,19 +15,21 @@ public sealed class DisconnectKvClusterCommand : KvCommandBase
     /// <summary>The connections to close, or the names of their clusters. By default, the default
     /// connection.</summary>
     [Parameter(Position = 0, ValueFromPipeline = true)]
-    [ValidateNotNullOrEmpty]
+    [NotEmpty]
     [ConnectionName(IsList = true)]
     public KvConnection[]? Connection { get; set; }
 
-    /// <inheritdoc/>
-    protected override void ProcessRecord()
+    private protected override void ProcessItem()
     {
         var connections = Connection ?? (Session.Default is { } single ? [single] : []);
         if (connections.Length == 0)
         {
             Report(
                 new KvConnectionException(
-                    KvErrorId.NotConnected, ErrorCategory.ObjectNotFound, "There is no connection to close."),
+                    KvErrorId.NotConnected, ErrorCategory.ObjectNotFound, "There is no connection to close.")
+                {
+                    IsExpected = true,
+                },
                 null);
         }
 

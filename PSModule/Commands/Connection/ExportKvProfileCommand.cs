@@ -14,15 +14,14 @@ public sealed class ExportKvProfileCommand : KvClusterCommandBase
 {
     /// <summary>The file. The extension .kvprofile is added if it is missing.</summary>
     [Parameter(Mandatory = true, Position = 0)]
-    [ValidateNotNullOrEmpty]
+    [AllowNull, AllowEmptyString]
+    [NotEmpty]
     public string Path { get; set; } = string.Empty;
 
     /// <summary>Overwrites an existing file.</summary>
     [Parameter]
     [UnsetTransformation(false)]
     public SwitchParameter Force { get; set; }
-
-    private protected override bool IsWrite => true;
 
     private protected override void Act() => TryFiles(Path, KvErrorId.FileFailed, () =>
     {

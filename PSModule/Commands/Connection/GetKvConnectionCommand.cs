@@ -10,15 +10,14 @@ public sealed class GetKvConnectionCommand : KvCommandBase
 {
     /// <summary>Returns only the connections with these ids.</summary>
     [Parameter(Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
-    [ValidateNotNullOrEmpty]
+    [NotEmpty]
     public int[]? Id { get; set; }
 
     /// <summary>Returns only the default connection.</summary>
     [Parameter]
     public SwitchParameter Default { get; set; }
 
-    /// <inheritdoc/>
-    protected override void ProcessRecord()
+    private protected override void ProcessItem()
     {
         if (!Default && Id is null)
         {

@@ -16,13 +16,14 @@ public sealed class ImportKvProfileCommand : KvCommandBase
     /// <summary>A file from Export-KvProfile.</summary>
     [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
     [Alias("FullName")]
-    [ValidateNotNullOrEmpty]
+    [AllowNull, AllowEmptyString]
+    [NotEmpty]
     [NameTransformation]
     public string Path { get; set; } = string.Empty;
 
     /// <summary>The name of the cluster. By default, that of the file.</summary>
     [Parameter(Position = 1)]
-    [ValidateNotNullOrEmpty]
+    [NotEmpty]
     public string? Name { get; set; }
 
     /// <summary>Replaces a profile of the same name.</summary>
@@ -30,10 +31,7 @@ public sealed class ImportKvProfileCommand : KvCommandBase
     [UnsetTransformation(false)]
     public SwitchParameter Force { get; set; }
 
-    private protected override bool IsWrite => true;
-
-    /// <inheritdoc/>
-    protected override void ProcessRecord() => TryFiles(Path, KvErrorId.FileFailed, () =>
+    private protected override void ProcessItem() => TryFiles(Path, KvErrorId.FileFailed, () =>
     {
         var profile = KnownClusters.Read(FullPath(Path));
         var authorities = profile.AuthorityFile is { } file ? CertificateFiles.Authorities(file) : [];

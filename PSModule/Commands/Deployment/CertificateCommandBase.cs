@@ -18,14 +18,14 @@ public abstract class CertificateCommandBase : RolloutCommandBase
     /// all machines. The cluster key still protects the peer port.</summary>
     [Parameter]
     [FilesForAll]
-    [ValidateNotNull]
+    [NotUnset]
     public IDictionary? CertificateFile { get; set; }
 
     /// <summary>The password of the PFX files or encrypted keys in -CertificateFile. The machines do not
     /// keep it.</summary>
     [Parameter]
     [SecretTransformation]
-    [ValidateNotNull]
+    [NotUnset]
     public SecureString? CertificatePassword { get; set; }
 
     /// <summary>Lets the cluster key sign the certificates of the client ports, instead of using your

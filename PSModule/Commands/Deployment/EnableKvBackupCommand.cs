@@ -18,13 +18,14 @@ public sealed class EnableKvBackupCommand : RolloutCommandBase
 
     /// <summary>The full path of a folder on a share that all machines have mounted, or s3://bucket/prefix.</summary>
     [Parameter(Mandatory = true, Position = 2)]
-    [ValidateNotNullOrEmpty]
+    [AllowNull, AllowEmptyString]
+    [NotEmpty]
     public string Destination { get; set; } = string.Empty;
 
     /// <summary>The file on this computer with the encryption key. It is created if it does not exist. By default, backup.key next to the
     /// cluster's ca.crt.</summary>
     [Parameter(ParameterSetName = Encrypted)]
-    [ValidateNotNullOrEmpty]
+    [NotEmpty]
     public string? BackupKeyFile { get; set; }
 
     /// <summary>Does not encrypt the backup.</summary>
@@ -36,7 +37,7 @@ public sealed class EnableKvBackupCommand : RolloutCommandBase
     /// machines get it, also those that are added later.</summary>
     [Parameter]
     [CredentialTransformation]
-    [ValidateNotNull]
+    [NotUnset]
     public PSCredential? BackupCredential { get; set; }
 
     private protected override object? Run(Fleet fleet, Inspection inspection)

@@ -18,15 +18,13 @@ public sealed class GetKvLogCommand : MachineCommandBase
 
     /// <summary>The number of last lines to read from each machine, at most 100,000. The default is 100, or the maximum with -Since.</summary>
     [Parameter]
-    [ValidateRange(1, TailMax)]
+    [Within(1, TailMax)]
     public int Tail { get; set; }
 
     /// <summary>Leaves out earlier entries.</summary>
     [Parameter]
     [TimeTransformation]
     public DateTime? Since { get; set; }
-
-    private protected override bool IsWrite => false;
 
     private protected override bool IsReadOnly => true;
 
@@ -36,7 +34,7 @@ public sealed class GetKvLogCommand : MachineCommandBase
         var entries = new List<KvLogEntry>();
         foreach (var reading in fleet.Machines.ConvertAll(ReadAsync))
         {
-            Try(Name, () => entries.AddRange(fleet.Console.Await(reading)));
+            TryPart(Name, () => entries.AddRange(fleet.Console.Await(reading)));
         }
 
         return entries.Where(entry => !(entry.Time.ToUniversalTime() < Since?.ToUniversalTime()))

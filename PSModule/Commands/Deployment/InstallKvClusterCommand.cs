@@ -14,28 +14,28 @@ public sealed class InstallKvClusterCommand : SetupCommandBase
     /// <summary>The cluster's user root with its password. This is not an account of the machines.</summary>
     [Parameter(Mandatory = true)]
     [CredentialTransformation]
-    [ValidateNotNull]
+    [AllowNull]
+    [NotEmpty]
     public PSCredential Credential { get; set; } = PSCredential.Empty;
 
     /// <summary>The machines that should lead whenever one of them can, by the computer names of their
     /// sessions. By default, all new machines are equal.</summary>
     [Parameter]
-    [ValidateNotNull]
+    [NotUnset]
     [AllowEmptyCollection]
     public string[]? PreferredLeader { get; set; }
 
     /// <summary>Dead members that the new machines replace, by name or host. The command removes them from
     /// the cluster first.</summary>
     [Parameter]
-    [ValidateNotNullOrEmpty]
+    [NotEmpty]
     public string[]? Replace { get; set; }
 
     private protected override bool SkipsDeadSessions => Replace is not null;
 
-    /// <inheritdoc/>
-    protected override void BeginProcessing()
+    private protected override void BeginCommand()
     {
-        base.BeginProcessing();
+        base.BeginCommand();
         if (Credential.UserName != "root" || Credential.Password.Length == 0 || Credential.GetNetworkCredential().Password.Any(char.IsControl))
         {
             End(Invalid("-Credential must be the cluster's user root, with a password that has no control characters. Use Get-Credential root."), Name);

@@ -35,28 +35,29 @@ public abstract class MachineCommandBase : KvCommandBase, IConsole
 
     /// <summary>The name of the cluster. The command refuses machines of other clusters.</summary>
     [Parameter(Mandatory = true, Position = 0)]
-    [ValidatePattern(@"^[A-Za-z0-9][A-Za-z0-9._-]*\z")]
+    [PlainName]
     [ArgumentCompleter(typeof(KvClusterCompleter))]
+    [AllowNull, AllowEmptyString]
+    [NotEmpty]
     public string Name { get; set; } = string.Empty;
 
     /// <summary>One session for each machine, from New-PSSession, as root, a user with sudo, or an administrator.</summary>
     [Parameter(Mandatory = true, Position = 1, ValueFromPipeline = true)]
-    [ValidateNotNullOrEmpty]
+    [AllowNull, AllowEmptyCollection]
+    [NotEmpty]
     public new PSSession[] Session { get; set; } = [];
 
     /// <summary>The time limit in seconds for each step, such as waiting for a member. The default is 300.</summary>
     [Parameter]
     [DurationTransformation]
-    [ValidateRange(1, Duration.WaitSecondsMax)]
+    [Within(1, Duration.WaitSecondsMax)]
     public int TimeoutSec { get; set; } = 300;
 
     /// <summary>The password of the sessions' user, if sudo asks for one.</summary>
     [Parameter]
     [SecretTransformation]
-    [ValidateNotNull]
+    [NotUnset]
     public SecureString? SudoPassword { get; set; }
-
-    private protected override bool IsWrite => true;
 
     CancellationToken IConsole.Stop => Stop;
 
@@ -105,11 +106,9 @@ public abstract class MachineCommandBase : KvCommandBase, IConsole
 
     void IConsole.CreateFile(string path, Action<string> write) => WriteFile(path, false, write);
 
-    /// <inheritdoc/>
-    protected override void ProcessRecord() => _sessions.AddRange(Session);
+    private protected override void ProcessItem() => _sessions.AddRange(Session);
 
-    /// <inheritdoc/>
-    protected override void EndProcessing()
+    private protected override void EndCommand()
     {
         try
         {
@@ -239,7 +238,7 @@ public abstract class MachineCommandBase : KvCommandBase, IConsole
         {
             foreach (var task in opening)
             {
-                Try(Name, () => fleet.Machines.Add(fleet.Console.Await(task)));
+                TryPart(Name, () => fleet.Machines.Add(fleet.Console.Await(task)));
             }
         }
         else

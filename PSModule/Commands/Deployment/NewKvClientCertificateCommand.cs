@@ -15,18 +15,19 @@ public sealed class NewKvClientCertificateCommand : MachineCommandBase
 {
     /// <summary>The user whose permissions the certificate has.</summary>
     [Parameter(Mandatory = true, Position = 2)]
-    [ValidateNotNullOrEmpty]
+    [AllowNull, AllowEmptyString]
+    [NotEmpty]
     public string UserName { get; set; } = string.Empty;
 
     /// <summary>The certificate file; by default, the user's name with .crt. The private key is written next to it, with .key.</summary>
     [Parameter]
-    [ValidateNotNullOrEmpty]
+    [NotEmpty]
     public string? Path { get; set; }
 
     /// <summary>The validity in days. The default is 365.</summary>
     [Parameter]
     [DurationTransformation(InDays = true)]
-    [ValidateRange(1, 36500)]
+    [Within(1, 36500)]
     public int ValidDay { get; set; } = 365;
 
     /// <summary>Also writes a PFX file without a password, which Windows PowerShell needs.</summary>

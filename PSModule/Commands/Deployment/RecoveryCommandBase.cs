@@ -9,7 +9,7 @@ public abstract class RecoveryCommandBase : SetupCommandBase
     /// <summary>The file from Save-KvDataKey, on this computer. Secrets need it unless the source is an
     /// encrypted backup, or a machine still has the keys.</summary>
     [Parameter]
-    [ValidateNotNullOrEmpty]
+    [NotEmpty]
     public string? DataKeyFile { get; set; }
 
     /// <summary>If a data key is missing, continues without the values of its secrets.</summary>

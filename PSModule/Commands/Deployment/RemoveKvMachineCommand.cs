@@ -11,7 +11,8 @@ public sealed class RemoveKvMachineCommand : MachineCommandBase
 {
     /// <summary>The machine to remove: the computer name of its session, or the name or host of its member.</summary>
     [Parameter(Mandatory = true, Position = 2)]
-    [ValidateNotNullOrEmpty]
+    [AllowNull, AllowEmptyString]
+    [NotEmpty]
     public string ComputerName { get; set; } = string.Empty;
 
     private protected override bool SkipsDeadSessions => true;

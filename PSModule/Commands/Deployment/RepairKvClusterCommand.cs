@@ -17,7 +17,7 @@ public sealed class RepairKvClusterCommand : RecoveryCommandBase
     /// <summary>The destination for the backup of the recovered cluster. By default, the old one with the
     /// current time appended.</summary>
     [Parameter]
-    [ValidateNotNullOrEmpty]
+    [NotEmpty]
     public string? BackupTo { get; set; }
 
     private protected override object? Run(Fleet fleet, Inspection inspection)

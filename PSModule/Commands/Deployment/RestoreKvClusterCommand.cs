@@ -17,14 +17,15 @@ public sealed class RestoreKvClusterCommand : RecoveryCommandBase
 
     /// <summary>A snapshot on this computer.</summary>
     [Parameter(ParameterSetName = "Snapshot", Mandatory = true)]
-    [ValidateNotNullOrEmpty]
+    [AllowNull, AllowEmptyString]
+    [NotEmpty]
     public string? SnapshotPath { get; set; }
 
     /// <summary>The folder on the machines, or the URL, of a continuous backup. By default, the cluster's
     /// backup that has the time or revision.</summary>
     [Parameter(ParameterSetName = ByTime)]
     [Parameter(ParameterSetName = nameof(Revision))]
-    [ValidateNotNullOrEmpty]
+    [NotEmpty]
     public string? From { get; set; }
 
     /// <summary>Restores everything written before this time, with a precision of one second. By default, the latest state.</summary>
@@ -35,7 +36,7 @@ public sealed class RestoreKvClusterCommand : RecoveryCommandBase
     /// <summary>Restores this revision instead of a time.</summary>
     [Parameter(ParameterSetName = nameof(Revision), Mandatory = true)]
     [RevisionTransformation]
-    [ValidateRange(1, long.MaxValue)]
+    [Within(1, long.MaxValue)]
     public long Revision { get; set; }
 
     /// <summary>If the backup is damaged, restores what is left. Warnings say what is missing or may be outdated.</summary>
@@ -45,26 +46,26 @@ public sealed class RestoreKvClusterCommand : RecoveryCommandBase
 
     /// <summary>The file on this computer with the key of the backup, if the machines lack it. By default, that of Enable-KvBackup.</summary>
     [Parameter]
-    [ValidateNotNullOrEmpty]
+    [NotEmpty]
     public string? BackupKeyFile { get; set; }
 
     /// <summary>The destination for the backup of the restored cluster. By default, the old one with the current time appended.</summary>
     [Parameter]
-    [ValidateNotNullOrEmpty]
+    [NotEmpty]
     public string? BackupTo { get; set; }
 
     /// <summary>Continues this far above the highest known revision, and compacts the history, so that
     /// watchers and caches read everything again. Only the default also exceeds earlier restores that no
     /// machine remembers. 0 keeps the saved revision and history.</summary>
     [Parameter]
-    [ValidateRange(0, 1L << 60)]
+    [Within(0, 1L << 60)]
     public long BumpRevision { get; set; } = RecoveryPlan.BumpDefault;
 
     /// <summary>The access key for a bucket: its id as the user name, and its secret as the password. All
     /// machines get it, also those that are added later.</summary>
     [Parameter]
     [CredentialTransformation]
-    [ValidateNotNull]
+    [NotUnset]
     public PSCredential? BackupCredential { get; set; }
 
     private protected override object? Run(Fleet fleet, Inspection inspection)

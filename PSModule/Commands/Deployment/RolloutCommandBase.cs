@@ -15,19 +15,18 @@ public abstract class RolloutCommandBase : MachineCommandBase
     /// one for each system. By default, the newer of the program that Start-KvNode uses and the one in the module's
     /// package.</summary>
     [Parameter]
-    [ValidateNotNullOrEmpty]
+    [NotEmpty]
     public string[]? NodePath { get; set; }
 
     /// <summary>Flags of kvnode with their values, such as @{ 'quota-backend-bytes' = 4GB }. The value $null removes a setting.
     /// Addresses, certificate files and the data directory cannot be set.</summary>
     [Parameter]
-    [ValidateNotNull]
+    [NotUnset]
     public IDictionary? Setting { get; set; }
 
-    /// <inheritdoc/>
-    protected override void BeginProcessing()
+    private protected override void BeginCommand()
     {
-        base.BeginProcessing();
+        base.BeginCommand();
         Try(Name, () => SettingChanges.Read(Setting));
     }
 

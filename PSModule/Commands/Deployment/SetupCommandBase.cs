@@ -13,13 +13,13 @@ public abstract class SetupCommandBase : CertificateCommandBase
     /// <summary>The names or addresses at which members and clients reach new machines, if they differ from the computer names of
     /// the sessions: @{ a = '10.0.0.1' }. With host:port, the port is for peers, and the one below it for clients.</summary>
     [Parameter]
-    [ValidateNotNull]
+    [NotUnset]
     public IDictionary? HostName { get; set; }
 
     /// <summary>The full path of a new or empty folder for the data of new machines, such as one on a data disk. By default, that of the
     /// other members, or else /var/lib/kvnode/data or C:\ProgramData\kvnode\data.</summary>
     [Parameter]
-    [ValidateNotNullOrEmpty]
+    [NotEmpty]
     public string? DataDirectory { get; set; }
 
     private protected SetupRequest ReadSetup()

@@ -17,7 +17,7 @@ public sealed class UpdateKvClusterCommand : CertificateCommandBase
     /// <summary>A new file on this computer for the unencrypted snapshot. By default, the snapshot stays in a
     /// private folder on a member.</summary>
     [Parameter(ParameterSetName = Snapshot)]
-    [ValidateNotNullOrEmpty]
+    [NotEmpty]
     public string? SnapshotPath { get; set; }
 
     /// <summary>Saves no snapshot, for a cluster that has a continuous backup or is down.</summary>
@@ -33,13 +33,13 @@ public sealed class UpdateKvClusterCommand : CertificateCommandBase
     /// in, followed by any files that it names without a folder, such as a keytab. Only the first use
     /// restarts the members.</summary>
     [Parameter]
-    [ValidateNotNullOrEmpty]
+    [NotEmpty]
     public string[]? IdentityFile { get; set; }
 
     /// <summary>The machines that should lead whenever one of them can, by the computer names of their
     /// sessions. The other machines lose their priority. An empty list makes all machines equal.</summary>
     [Parameter]
-    [ValidateNotNull]
+    [NotUnset]
     [AllowEmptyCollection]
     public string[]? PreferredLeader { get; set; }
 

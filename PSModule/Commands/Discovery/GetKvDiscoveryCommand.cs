@@ -13,17 +13,17 @@ public sealed class GetKvDiscoveryCommand : RegistryCommandBase
     /// <summary>The URLs of the tokens.</summary>
     [Parameter(Position = 0, Mandatory = true, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
     [Alias("Discovery")]
-    [ValidateNotNullOrEmpty]
+    [AllowNull, AllowEmptyString, AllowEmptyCollection]
+    [NotEmpty]
     [NameTransformation]
     public string[]? Url { get; set; }
 
     /// <summary>The names of the expected members; the output lists those that have not registered.</summary>
     [Parameter(Position = 1)]
-    [ValidateNotNullOrEmpty]
+    [NotEmpty]
     public string[] Name { get; set; } = [];
 
-    /// <inheritdoc/>
-    protected override void ProcessRecord() => ForEach(Url!, text =>
+    private protected override void ProcessItem() => ForEach(Url!, text =>
     {
         WriteObject(Uri.TryCreate(text, UriKind.Absolute, out var url) && url.Scheme is "http" or "https"
             ? Ask(url, (registry, token) => registry.ReadAsync(url, Name, token))

@@ -23,33 +23,33 @@ public sealed class NewKvClusterConfigCommand : RegistryCommandBase
     /// <summary>The names of the machines.</summary>
     [Parameter(Position = 0, Mandatory = true, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
     [Alias("HostName")]
-    [ValidatePattern("^[A-Za-z0-9._-]+$")]
+    [PlainName]
     [NameTransformation]
+    [AllowNull, AllowEmptyString, AllowEmptyCollection]
+    [NotEmpty]
     public string[]? Name { get; set; }
 
     /// <summary>The URL of the discovery token.</summary>
     [Parameter(ParameterSetName = ByToken, Mandatory = true)]
     [Alias("Url")]
-    [ValidateNotNullOrEmpty]
+    [AllowNull, AllowEmptyString]
+    [NotEmpty]
     public string? Discovery { get; set; }
 
     /// <summary>The host:port or URL of a node that creates a new discovery token.</summary>
     [Parameter(ParameterSetName = ByRegistry, Mandatory = true)]
-    [ValidateNotNullOrEmpty]
+    [AllowNull, AllowEmptyString]
+    [NotEmpty]
     public string? Registry { get; set; }
 
     /// <summary>The folder for the files.</summary>
     [Parameter]
-    [ValidateNotNullOrEmpty]
+    [NotEmpty]
     public string Path { get; set; } = ".";
 
-    private protected override bool IsWrite => true;
+    private protected override void ProcessItem() => _names.AddRange(Name!);
 
-    /// <inheritdoc/>
-    protected override void ProcessRecord() => _names.AddRange(Name!);
-
-    /// <inheritdoc/>
-    protected override void EndProcessing()
+    private protected override void EndCommand()
     {
         var names = _names.Distinct(StringComparer.Ordinal).ToArray();
         var folder = FullPath(Path);

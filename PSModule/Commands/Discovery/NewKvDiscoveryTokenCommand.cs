@@ -13,20 +13,17 @@ public sealed class NewKvDiscoveryTokenCommand : RegistryCommandBase
     /// <summary>The number of initial members of the cluster.</summary>
     [Parameter(Position = 0, ValueFromPipelineByPropertyName = true)]
     [Alias("Count")]
-    [ValidateRange(1, 1000)]
+    [Within(1, 1000)]
     public int Size { get; set; } = 3;
 
     /// <summary>The host:port or URL of the node that stores the token. By default, the endpoint of the default connection,
     /// otherwise http://127.0.0.1:2379.</summary>
     [Parameter(Position = 1, ValueFromPipelineByPropertyName = true)]
     [Alias("ClientUrl", "Endpoint")]
-    [ValidateNotNullOrEmpty]
+    [NotEmpty]
     public string? Registry { get; set; }
 
-    private protected override bool IsWrite => true;
-
-    /// <inheritdoc/>
-    protected override void ProcessRecord() => Try(Registry, () =>
+    private protected override void ProcessItem() => Try(Registry, () =>
     {
         var registry = Registry is null ? DefaultRegistry : KvEndpoint.Parse(Registry).Uri;
         if (ShouldProcess(registry.AbsoluteUri, FormattableString.Invariant($"Create a token for {Size} members")))

@@ -15,17 +15,17 @@ public abstract class RegistryCommandBase : KvCommandBase
     /// <summary>The time limit for one request, in seconds.</summary>
     [Parameter]
     [DurationTransformation]
-    [ValidateRange(1, Duration.WaitSecondsMax)]
+    [Within(1, Duration.WaitSecondsMax)]
     public int TimeoutSec { get; set; } = 10;
 
     /// <summary>The client certificate with its private key, for registries that request one.</summary>
     [Parameter]
-    [ValidateNotNull]
+    [NotUnset]
     public X509Certificate2? Certificate { get; set; }
 
     /// <summary>The certificate authorities to trust, instead of the system's.</summary>
     [Parameter]
-    [ValidateNotNullOrEmpty]
+    [NotEmpty]
     public X509Certificate2[]? CACertificate { get; set; }
 
     /// <summary>Accepts any certificate of the registry.</summary>

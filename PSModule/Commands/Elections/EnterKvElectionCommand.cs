@@ -26,8 +26,7 @@ public sealed class EnterKvElectionCommand : QueueCommandBase
     [AllowNull]
     public string Value { get; set => field = value ?? Environment.MachineName; } = Environment.MachineName;
 
-    /// <inheritdoc/>
-    protected override void ProcessRecord()
+    private protected override void ProcessItem()
     {
         CheckArgument(nameof(Name), !string.IsNullOrEmpty(Name), "the name of an election");
         if (!ShouldProcess($"election '{Name}'", "Campaign"))
@@ -35,7 +34,7 @@ public sealed class EnterKvElectionCommand : QueueCommandBase
             return;
         }
 
-        Require(Name, () =>
+        Try(Name, () =>
         {
             var candidacy =
                 new KvCandidacy(Name, Value, Acquire(Name, KvText.Encode(Value), isElection: true));

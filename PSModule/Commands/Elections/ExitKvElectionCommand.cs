@@ -11,17 +11,15 @@ public sealed class ExitKvElectionCommand : KvConnectedCommandBase
 {
     /// <summary>The leadership returned by Enter-KvElection.</summary>
     [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true)]
-    [ValidateNotNull]
+    [AllowNull, AllowEmptyCollection]
+    [NotEmpty]
     public KvCandidacy[] InputObject { get; set; } = [];
-
-    private protected override bool IsWrite => true;
-
-    private protected override string AbsenceErrorId => KvErrorId.LeaseLost;
 
     private protected override bool FollowsInput => true;
 
-    /// <inheritdoc/>
-    protected override void ProcessRecord() => ForEach(InputObject, candidacy =>
+    private protected override bool IsAnswer(KvException error) => error.ErrorId == KvErrorId.LeaseLost;
+
+    private protected override void ProcessItem() => ForEach(InputObject, candidacy =>
     {
         UseHolderOf(candidacy);
         if (ShouldProcess($"election '{candidacy.Name}'", "Resign") && !this.Release(candidacy.Claim))

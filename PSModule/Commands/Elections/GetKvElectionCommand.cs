@@ -12,15 +12,15 @@ public sealed class GetKvElectionCommand : KvConnectedCommandBase
 {
     /// <summary>The names of the elections.</summary>
     [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
-    [ValidateNotNullOrEmpty]
+    [AllowNull, AllowEmptyString, AllowEmptyCollection]
+    [NotEmpty]
     [ArgumentCompleter(typeof(KvLockCompleter))]
     [NameTransformation]
     public string[] Name { get; set; } = [];
 
     private protected override bool IsLookup => true;
 
-    /// <inheritdoc/>
-    protected override void ProcessRecord() => ForEach(Name, name =>
+    private protected override void ProcessItem() => ForEach(Name, name =>
     {
         var keys = Used.Client.Queue(name);
         var queue = keys.StateOf(Send((_, call) => keys.ReadFirstAsync(call)) is { } first ? [first] : []);

@@ -16,14 +16,15 @@ public sealed class WatchKvElectionCommand : KvStreamingCommandBase
 
     /// <summary>The name of the election.</summary>
     [Parameter(Mandatory = true, Position = 0, ValueFromPipelineByPropertyName = true)]
-    [ValidateNotNullOrEmpty]
+    [AllowNull, AllowEmptyString]
+    [NotEmpty]
     [ArgumentCompleter(typeof(KvLockCompleter))]
     [KeyTransformation]
     public string Name { get; set; } = string.Empty;
 
     /// <summary>Ends after this number of objects.</summary>
     [Parameter]
-    [ValidateRange(1, int.MaxValue)]
+    [Within(1, int.MaxValue)]
     public int First { get; set; }
 
     private protected override void Take() => Try(Name, () =>

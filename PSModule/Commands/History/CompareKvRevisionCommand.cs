@@ -16,18 +16,18 @@ public sealed class CompareKvRevisionCommand : KvConnectedCommandBase
     [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
     [Alias("ModRevision")]
     [RevisionTransformation]
-    [ValidateRange(1, long.MaxValue)]
+    [Within(1, long.MaxValue)]
     public long Revision { get; set; }
 
     /// <summary>The second revision. By default, the current one.</summary>
     [Parameter(Position = 1)]
     [RevisionTransformation]
-    [ValidateRange(1, long.MaxValue)]
+    [Within(1, long.MaxValue)]
     public long ToRevision { get; set; }
 
     /// <summary>Compares only keys with this prefix.</summary>
     [Parameter]
-    [ValidateNotNullOrEmpty]
+    [NotEmpty]
     [ArgumentCompleter(typeof(KvKeyCompleter))]
     [KeyTransformation]
     public string Prefix { get; set; } = "*";
@@ -42,8 +42,7 @@ public sealed class CompareKvRevisionCommand : KvConnectedCommandBase
 
     private protected override bool IsLookup => true;
 
-    /// <inheritdoc/>
-    protected override void ProcessRecord() => Try(Revision, Compare);
+    private protected override void ProcessItem() => Try(Revision, Compare);
 
     private void Compare()
     {

@@ -13,13 +13,13 @@ public sealed class CompressKvHistoryCommand : KvConnectedCommandBase
     [Parameter(Mandatory = true, Position = 0, ParameterSetName = "Revision", ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
     [Alias("ModRevision")]
     [RevisionTransformation]
-    [ValidateRange(1, long.MaxValue)]
+    [Within(1, long.MaxValue)]
     public long Revision { get; set; }
 
     /// <summary>The number of newest revisions to keep.</summary>
     [Parameter(Mandatory = true, ParameterSetName = "Keep", ValueFromPipelineByPropertyName = true)]
     [RevisionTransformation]
-    [ValidateRange(0, long.MaxValue)]
+    [Within(0, long.MaxValue)]
     public long Keep { get; set; }
 
     /// <summary>Waits until the contacted member has deleted the history, not only until the cluster has agreed.</summary>
@@ -28,8 +28,7 @@ public sealed class CompressKvHistoryCommand : KvConnectedCommandBase
 
     private protected override bool FollowsInput => true;
 
-    /// <inheritdoc/>
-    protected override void ProcessRecord() => Try(Revision, () =>
+    private protected override void ProcessItem() => Try(Revision, () =>
     {
         var revision = ParameterSetName == "Keep" ? Send(static (client, call) => client.RevisionAsync(call)) - Keep : Revision;
         if (revision > 0 && ShouldProcess(System.FormattableString.Invariant($"history before revision {revision}"), "Compact"))

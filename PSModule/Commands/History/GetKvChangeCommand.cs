@@ -13,7 +13,7 @@ public sealed class GetKvChangeCommand : KvConnectedCommandBase
     /// <summary>The key, or a folder if it ends in '/'. A * at the end selects all keys with this
     /// beginning.</summary>
     [Parameter(Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
-    [ValidateNotNullOrEmpty]
+    [NotEmpty]
     [ArgumentCompleter(typeof(KvKeyCompleter))]
     [NameTransformation]
     public string Key { get; set; } = "*";
@@ -25,8 +25,7 @@ public sealed class GetKvChangeCommand : KvConnectedCommandBase
 
     private protected override bool IsLookup => true;
 
-    /// <inheritdoc/>
-    protected override void ProcessRecord() => Try(Key, () =>
+    private protected override void ProcessItem() => Try(Key, () =>
     {
         var isTyped = !IsPiped(nameof(Key));
         var isPrefix = Prefix || Key.EndsWith("/", StringComparison.Ordinal)

@@ -13,7 +13,8 @@ public sealed class GetKvKeyHistoryCommand : KvConnectedCommandBase
     /// <summary>The exact names of the keys, which may be deleted ones.</summary>
     [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
     [Alias("LiteralKey")]
-    [ValidateNotNullOrEmpty]
+    [AllowNull, AllowEmptyString, AllowEmptyCollection]
+    [NotEmpty]
     [ArgumentCompleter(typeof(KvKeyCompleter))]
     [NameTransformation]
     public string[] Key { get; set; } = [];
@@ -28,8 +29,7 @@ public sealed class GetKvKeyHistoryCommand : KvConnectedCommandBase
 
     private protected override bool IsLookup => true;
 
-    /// <inheritdoc/>
-    protected override void ProcessRecord() => ForEach(Key, key =>
+    private protected override void ProcessItem() => ForEach(Key, key =>
     {
         var form = AsJson ? ValueForm.Json : AsByteStream ? ValueForm.Bytes : ValueForm.Text;
         var history =

@@ -28,7 +28,8 @@ public sealed class RestoreKvKeyCommand : ChangeCommandBase
 
     /// <summary>The key, or a folder if it ends in '/'. No wildcards.</summary>
     [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
-    [ValidateNotNullOrEmpty]
+    [AllowNull, AllowEmptyString]
+    [NotEmpty]
     [ArgumentCompleter(typeof(KvKeyCompleter))]
     [NameTransformation]
     public string Key { get; set; } = string.Empty;
@@ -46,19 +47,19 @@ public sealed class RestoreKvKeyCommand : ChangeCommandBase
     /// <summary>The revision of the earlier state.</summary>
     [Parameter(Mandatory = true, ParameterSetName = ByRevision)]
     [RevisionTransformation]
-    [ValidateRange(1, long.MaxValue)]
+    [Within(1, long.MaxValue)]
     public long Revision { get; set; }
 
     /// <summary>The directory or URL of the backup to read. By default, the state comes from the cluster's history or, if that no
     /// longer has it, from the cluster's current or earlier backup that has it.</summary>
     [Parameter]
-    [ValidateNotNullOrEmpty]
+    [NotEmpty]
     public string? From { get; set; }
 
     /// <summary>The file with the keys of an encrypted backup. By default, the one that Enable-KvBackup has
     /// saved on this computer.</summary>
     [Parameter]
-    [ValidateNotNullOrEmpty]
+    [NotEmpty]
     public string? BackupKeyFile { get; set; }
 
     /// <summary>If the backup is damaged, uses what is left. No key is removed then, because the backup may have lost it.</summary>
@@ -69,7 +70,7 @@ public sealed class RestoreKvKeyCommand : ChangeCommandBase
     /// <summary>The kvnode program that reads the backup. By default, it is searched for in the variable KVNODE, the folder next
     /// to the module's, the PATH, and the module's package.</summary>
     [Parameter]
-    [ValidateNotNullOrEmpty]
+    [NotEmpty]
     public string? NodePath { get; set; }
 
     /// <summary>Returns the added, changed and removed keys. -WhatIf always does.</summary>
@@ -94,8 +95,7 @@ public sealed class RestoreKvKeyCommand : ChangeCommandBase
 
     private protected override bool FollowsInput => true;
 
-    /// <inheritdoc/>
-    protected override void ProcessRecord() => Try(Key, () =>
+    private protected override void ProcessItem() => Try(Key, () =>
     {
         try
         {

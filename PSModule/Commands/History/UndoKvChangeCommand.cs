@@ -13,7 +13,8 @@ public sealed class UndoKvChangeCommand : ChangeCommandBase
 
     /// <summary>One change from Get-KvChange.</summary>
     [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true)]
-    [ValidateNotNull]
+    [AllowNull]
+    [NotEmpty]
     public KvChangeSet? InputObject { get; set; }
 
     /// <summary>Also reverts an undo, or a change that reaches beyond the keys that were listed.</summary>
@@ -35,7 +36,7 @@ public sealed class UndoKvChangeCommand : ChangeCommandBase
         "To go back further than the newest change, use Restore-KvKey -Revision.";
 
     /// <summary>Only collects, so that a forgotten Select-Object does not undo the whole history.</summary>
-    protected override void ProcessRecord()
+    private protected override void ProcessItem()
     {
         if (_change is not null)
         {
@@ -47,8 +48,7 @@ public sealed class UndoKvChangeCommand : ChangeCommandBase
         _change = InputObject;
     }
 
-    /// <inheritdoc/>
-    protected override void EndProcessing()
+    private protected override void EndCommand()
     {
         // A rollback that has found nothing must not look like a success.
         if (_change is not { } undone)

@@ -22,10 +22,11 @@ public sealed class GetKvKeyCommand : KeySelectionCommandBase
     [Parameter(ParameterSetName = ByKey, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
     [Parameter(ParameterSetName = ByPrefix, Position = 0, Mandatory = true, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
     [Parameter(ParameterSetName = nameof(GivenConnection), Position = 0)]
-    [AllowEmptyString]
     [SupportsWildcards]
     [ArgumentCompleter(typeof(KvKeyCompleter))]
     [NameTransformation]
+    [AllowNull, AllowEmptyString, AllowEmptyCollection]
+    [NotUnset]
     public override string[]? Key { get; set; }
 
     /// <summary>Selects all keys that begin with -Key.</summary>
@@ -37,7 +38,7 @@ public sealed class GetKvKeyCommand : KeySelectionCommandBase
     /// <summary>Reads the keys at this revision.</summary>
     [Parameter]
     [RevisionTransformation]
-    [ValidateRange(1, long.MaxValue)]
+    [Within(1, long.MaxValue)]
     public long Revision { get; set; }
 
     /// <summary>Reads the keys at this time, with a precision of one second. Kv members record times for at least a day and a
@@ -54,11 +55,13 @@ public sealed class GetKvKeyCommand : KeySelectionCommandBase
     /// <summary>The maximum number of keys for each selection.</summary>
     [Parameter]
     [Alias("Limit")]
-    [ValidateRange(1, int.MaxValue)]
+    [Within(1, int.MaxValue)]
     public int First { get; set; }
 
     /// <summary>The field that the server sorts by.</summary>
     [Parameter]
+    [UnsetTransformation((KvSortKey)(-1))]
+    [NotEmpty]
     public KvSortKey SortBy { get; set; }
 
     /// <summary>Sorts in descending order.</summary>
@@ -83,7 +86,8 @@ public sealed class GetKvKeyCommand : KeySelectionCommandBase
 
     /// <summary>A connection from the pipeline.</summary>
     [Parameter(ParameterSetName = nameof(GivenConnection), Mandatory = true, ValueFromPipeline = true)]
-    [ValidateNotNull]
+    [AllowNull]
+    [NotEmpty]
     [ConnectionTransformation]
     public KvConnection? GivenConnection { get; set; }
 
@@ -91,8 +95,7 @@ public sealed class GetKvKeyCommand : KeySelectionCommandBase
 
     private protected override bool AwaitsConnection => MyInvocation.ExpectingInput || GivenConnection is not null;
 
-    /// <inheritdoc/>
-    protected override void ProcessRecord()
+    private protected override void ProcessItem()
     {
         Use(GivenConnection);
         if (_resolvedFor != Used)
@@ -131,7 +134,7 @@ public sealed class GetKvKeyCommand : KeySelectionCommandBase
         var isOptional = MyInvocation.BoundParameters.TryGetValue("ErrorAction", out var action)
             && action is ActionPreference.Ignore;
         return base.EndsScript(failure)
-            || (isRefused && !(isLast && ToleratesErrors))
+            || (isRefused && !isLast)
             || (Session.CompleteInputs > 0 && !isOptional);
     }
 

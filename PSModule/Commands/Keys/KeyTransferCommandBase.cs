@@ -19,14 +19,16 @@ public abstract class KeyTransferCommandBase : ChangeCommandBase
 
     /// <summary>The exact key, or with -Prefix the prefix of the keys.</summary>
     [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
-    [ValidateNotNullOrEmpty]
+    [AllowNull, AllowEmptyString]
+    [NotEmpty]
     [ArgumentCompleter(typeof(KvKeyCompleter))]
     [NameTransformation]
     public string Key { get; set; } = string.Empty;
 
     /// <summary>The new key, or with -Prefix the new prefix.</summary>
     [Parameter(Mandatory = true, Position = 1, ValueFromPipelineByPropertyName = true)]
-    [ValidateNotNullOrEmpty]
+    [AllowNull, AllowEmptyString]
+    [NotEmpty]
     [ArgumentCompleter(typeof(KvKeyCompleter))]
     [KeyTransformation]
     public string Destination { get; set; } = string.Empty;
@@ -51,8 +53,7 @@ public abstract class KeyTransferCommandBase : ChangeCommandBase
 
     private string Verb => IsMove ? "Rename" : "Copy";
 
-    /// <inheritdoc/>
-    protected override void ProcessRecord()
+    private protected override void ProcessItem()
     {
         if (LeavesOut(PipedItem))
         {
@@ -66,12 +67,11 @@ public abstract class KeyTransferCommandBase : ChangeCommandBase
         // A watch has no end.
         if (PipedItem is KvChange)
         {
-            EndProcessing();
+            EndCommand();
         }
     }
 
-    /// <inheritdoc/>
-    protected override void EndProcessing()
+    private protected override void EndCommand()
     {
         // The other items must not be written without one that has failed.
         foreach (var cluster in _items.Where(_ => !_hasFailed).GroupBy(static item => item.Connection))

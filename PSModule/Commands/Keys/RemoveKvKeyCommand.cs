@@ -32,15 +32,12 @@ public sealed class RemoveKvKeyCommand : KeySelectionCommandBase, ICommented
 
     /// <summary>Why the change is made, such as the id of a commit. Get-KvChange shows it.</summary>
     [Parameter]
-    [ValidateLength(0, ChangeCommandBase.CommentLengthMax)]
+    [CommentText]
     public string? Comment { get; set; }
-
-    private protected override bool IsWrite => true;
 
     private protected override bool FollowsInput => true;
 
-    /// <inheritdoc/>
-    protected override void ProcessRecord()
+    private protected override void ProcessItem()
     {
         if ((Selection == ByKey && Key is null) || (Selection == ByRange && From is null && To is null))
         {
@@ -72,8 +69,7 @@ public sealed class RemoveKvKeyCommand : KeySelectionCommandBase, ICommented
         }
     }
 
-    /// <inheritdoc/>
-    protected override void EndProcessing() => _queue?.Complete();
+    private protected override void EndCommand() => _queue?.Complete();
 
     /// <inheritdoc/>
     protected override void Dispose(bool disposing)

@@ -33,7 +33,8 @@ public sealed class SetKvKeyCommand : KvConnectedCommandBase, ICommented
     /// <summary>The key. No wildcards.</summary>
     [Parameter(Mandatory = true, Position = 0, ValueFromPipelineByPropertyName = true)]
     [Alias("Name")]
-    [ValidateNotNullOrEmpty]
+    [AllowNull, AllowEmptyString]
+    [NotEmpty]
     [ArgumentCompleter(typeof(KvKeyCompleter))]
     [KeyTransformation]
     public string? Key { get; set; }
@@ -57,7 +58,7 @@ public sealed class SetKvKeyCommand : KvConnectedCommandBase, ICommented
     /// lease.</summary>
     [Parameter]
     [SecondsTransformation]
-    [ValidateTimeToLive]
+    [TimeToLive]
     public System.TimeSpan? TimeToLive { get; set; }
 
     /// <summary>Writes the key only if it does not exist.</summary>
@@ -66,7 +67,7 @@ public sealed class SetKvKeyCommand : KvConnectedCommandBase, ICommented
 
     /// <summary>Writes the key only if this is the revision of its last write, or if it does not exist and this is 0.</summary>
     [Parameter(ParameterSetName = "IfModRevision", Mandatory = true)]
-    [ValidateRange(0, long.MaxValue)]
+    [Within(0, long.MaxValue)]
     public long IfModRevision { get; set; }
 
     /// <summary>Writes text or bytes as a secret, which only Get-KvSecret returns.</summary>
@@ -79,14 +80,14 @@ public sealed class SetKvKeyCommand : KvConnectedCommandBase, ICommented
 
     /// <summary>The maximum nesting depth for -AsJson.</summary>
     [Parameter]
-    [ValidateRange(1, 128)]
+    [Within(1, 128)]
     public int Depth { get; set; } = KvValue.DepthDefault;
 
     /// <summary>Writes up to this number of piped keys in one transaction, and waits up to a second for them. By default, a
     /// transaction has up to 128 keys, etcd's default limit, and is not delayed. With 1, each key is written
     /// separately.</summary>
     [Parameter(ParameterSetName = "Always")]
-    [ValidateRange(1, 100_000)]
+    [Within(1, 100_000)]
     public int Batch { get; set; }
 
     /// <summary>Returns the written key.</summary>
@@ -95,10 +96,8 @@ public sealed class SetKvKeyCommand : KvConnectedCommandBase, ICommented
 
     /// <summary>Why the change is made, such as the id of a commit. Get-KvChange shows it.</summary>
     [Parameter]
-    [ValidateLength(0, ChangeCommandBase.CommentLengthMax)]
+    [CommentText]
     public string? Comment { get; set; }
-
-    private protected override bool IsWrite => true;
 
     /// <summary>True if the command names one key and receives its value.</summary>
     private bool HasOneTarget => _isValuePiped && IsTyped(nameof(Key));
@@ -111,10 +110,9 @@ public sealed class SetKvKeyCommand : KvConnectedCommandBase, ICommented
             ? row.Properties[FormulaEscape.Column]?.Value as string
             : null;
 
-    /// <inheritdoc/>
-    protected override void BeginProcessing()
+    private protected override void BeginCommand()
     {
-        base.BeginProcessing();
+        base.BeginCommand();
 
         // Piped keys also have a LeaseId, which -TimeToLive replaces; at this point only typed parameters are bound.
         if (TimeToLive is not null && MyInvocation.BoundParameters.ContainsKey(nameof(LeaseId)))
@@ -151,8 +149,7 @@ public sealed class SetKvKeyCommand : KvConnectedCommandBase, ICommented
         }
     }
 
-    /// <inheritdoc/>
-    protected override void ProcessRecord() => TryWrite(() =>
+    private protected override void ProcessItem() => TryWrite(() =>
     {
         _hasInput = true;
         _call?.Command!.IsEndless |= PipedItem is KvChange { Record: null };
@@ -196,8 +193,7 @@ public sealed class SetKvKeyCommand : KvConnectedCommandBase, ICommented
         }
     });
 
-    /// <inheritdoc/>
-    protected override void EndProcessing()
+    private protected override void EndCommand()
     {
         if (HasOneTarget && !_hasInput)
         {

@@ -13,7 +13,7 @@ public sealed class TestKvKeyCommand : KeySelectionCommandBase
     /// <summary>Tests at this revision.</summary>
     [Parameter]
     [RevisionTransformation]
-    [ValidateRange(1, long.MaxValue)]
+    [Within(1, long.MaxValue)]
     public long Revision { get; set; }
 
     /// <summary>Reads from the contacted member without asking the leader. The result may be stale.</summary>
@@ -21,8 +21,7 @@ public sealed class TestKvKeyCommand : KeySelectionCommandBase
     [UnsetTransformation(false)]
     public SwitchParameter Serializable { get; set; }
 
-    /// <inheritdoc/>
-    protected override void ProcessRecord() =>
+    private protected override void ProcessItem() =>
         ForEach(Ranges(), range => WriteObject(Exists(ExpandPiped(range, Revision, Serializable))));
 
     /// <summary>A test without a result would count as false.</summary>

@@ -25,7 +25,8 @@ public sealed class UpdateKvKeyCommand : KvConnectedCommandBase, ICommented
     /// <summary>The key. No wildcards.</summary>
     [Parameter(
         Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
-    [ValidateNotNullOrEmpty]
+    [AllowNull, AllowEmptyString]
+    [NotEmpty]
     [ArgumentCompleter(typeof(KvKeyCompleter))]
     [NameTransformation]
     public string Key { get; set; } = string.Empty;
@@ -33,7 +34,8 @@ public sealed class UpdateKvKeyCommand : KvConnectedCommandBase, ICommented
     /// <summary>Returns the new value. It receives the current one, or $null, as $_ and as its first
     /// parameter, and may run several times.</summary>
     [Parameter(Mandatory = true, Position = 1)]
-    [ValidateNotNull]
+    [AllowNull]
+    [NotEmpty]
     public ScriptBlock? ScriptBlock { get; set; }
 
     /// <summary>What the script receives instead of $null if the key does not exist.</summary>
@@ -51,7 +53,7 @@ public sealed class UpdateKvKeyCommand : KvConnectedCommandBase, ICommented
 
     /// <summary>The maximum nesting depth for -AsJson.</summary>
     [Parameter]
-    [ValidateRange(1, 128)]
+    [Within(1, 128)]
     public int Depth { get; set; } = KvValue.DepthDefault;
 
     /// <summary>Returns the key with its new value.</summary>
@@ -60,17 +62,14 @@ public sealed class UpdateKvKeyCommand : KvConnectedCommandBase, ICommented
 
     /// <summary>Why the change is made, such as the id of a commit. Get-KvChange shows it.</summary>
     [Parameter]
-    [ValidateLength(0, ChangeCommandBase.CommentLengthMax)]
+    [CommentText]
     public string? Comment { get; set; }
 
     private protected override bool FollowsInput => true;
 
-    private protected override bool IsWrite => true;
-
     private ValueForm Form => AsJson ? ValueForm.Json : ValueForm.Text;
 
-    /// <inheritdoc/>
-    protected override void ProcessRecord() => Try(Key, () =>
+    private protected override void ProcessItem() => Try(Key, () =>
     {
         if (AsText && AsJson)
         {

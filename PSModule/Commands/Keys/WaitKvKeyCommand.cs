@@ -20,20 +20,23 @@ public sealed class WaitKvKeyCommand : KvStreamingCommandBase
 
     /// <summary>The key. No wildcards.</summary>
     [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
-    [ValidateNotNullOrEmpty]
+    [AllowNull, AllowEmptyString]
+    [NotEmpty]
     [ArgumentCompleter(typeof(KvKeyCompleter))]
     [NameTransformation]
     public string Key { get; set; } = string.Empty;
 
     /// <summary>Waits until the key has this value.</summary>
     [Parameter(Mandatory = true, ParameterSetName = "Value")]
-    [AllowEmptyString]
     [ValueTextTransformation]
+    [AllowNull, AllowEmptyString]
+    [NotUnset]
     public string? Value { get; set; }
 
     /// <summary>Waits until this script returns true. It receives the key as $_ and as its first parameter.</summary>
     [Parameter(Mandatory = true, ParameterSetName = "Condition")]
-    [ValidateNotNull]
+    [AllowNull]
+    [NotEmpty]
     public ScriptBlock? Condition { get; set; }
 
     /// <summary>Waits until the key does not exist.</summary>

@@ -29,15 +29,17 @@ public sealed class WatchKvKeyCommand : KvStreamingCommandBase
     /// piped keys, see about_Kv.</summary>
     [Parameter(ParameterSetName = ByKey, Position = 0, Mandatory = true, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
     [Parameter(ParameterSetName = ByPrefix, Position = 0, Mandatory = true, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
-    [AllowEmptyString]
     [SupportsWildcards]
     [ArgumentCompleter(typeof(KvKeyCompleter))]
     [NameTransformation]
+    [AllowNull, AllowEmptyString, AllowEmptyCollection]
+    [NotUnset]
     public string[]? Key { get; set; }
 
     /// <summary>The exact names of the keys, without wildcards.</summary>
     [Parameter(ParameterSetName = ByLiteral, Mandatory = true, ValueFromPipelineByPropertyName = true)]
-    [ValidateNotNullOrEmpty]
+    [AllowNull, AllowEmptyString, AllowEmptyCollection]
+    [NotEmpty]
     [ArgumentCompleter(typeof(KvKeyCompleter))]
     [KeyTransformation]
     public string[]? LiteralKey { get; set; }
@@ -49,14 +51,15 @@ public sealed class WatchKvKeyCommand : KvStreamingCommandBase
 
     /// <summary>The first key of the range.</summary>
     [Parameter(ParameterSetName = ByRange, Mandatory = true, ValueFromPipelineByPropertyName = true)]
-    [ValidateNotNullOrEmpty]
+    [AllowNull, AllowEmptyString]
+    [NotEmpty]
     [ArgumentCompleter(typeof(KvKeyCompleter))]
     [KeyTransformation]
     public string? From { get; set; }
 
     /// <summary>The first key after the range. By default, the range has no end.</summary>
     [Parameter(ParameterSetName = ByRange, ValueFromPipelineByPropertyName = true)]
-    [ValidateNotNullOrEmpty]
+    [NotEmpty]
     [ArgumentCompleter(typeof(KvKeyCompleter))]
     [KeyTransformation]
     public string? To { get; set; }
@@ -64,7 +67,7 @@ public sealed class WatchKvKeyCommand : KvStreamingCommandBase
     /// <summary>Starts with the changes of this revision, which may be in the past.</summary>
     [Parameter]
     [RevisionTransformation]
-    [ValidateRange(1, long.MaxValue)]
+    [Within(1, long.MaxValue)]
     public long FromRevision { get; set; }
 
     /// <summary>Emits the current keys first, with the type Snapshot. After a restore of the cluster,
@@ -78,12 +81,12 @@ public sealed class WatchKvKeyCommand : KvStreamingCommandBase
 
     /// <summary>Emits only these types of changes: Put, Delete.</summary>
     [Parameter]
-    [ValidateNotNullOrEmpty]
+    [NotEmpty]
     public KvChangeType[] Event { get; set; } = [KvChangeType.Put, KvChangeType.Delete];
 
     /// <summary>Ends after this number of objects.</summary>
     [Parameter]
-    [ValidateRange(1, int.MaxValue)]
+    [Within(1, int.MaxValue)]
     public int First { get; set; }
 
     /// <summary>Returns values as byte arrays.</summary>
@@ -98,7 +101,7 @@ public sealed class WatchKvKeyCommand : KvStreamingCommandBase
     /// emits one array with the last change of each key.</summary>
     [Parameter]
     [SecondsTransformation]
-    [ValidateTimeToLive]
+    [TimeToLive]
     public TimeSpan? QuietPeriod { get; set; }
 
     private ValueForm Form => AsJson ? ValueForm.Json : AsByteStream ? ValueForm.Bytes : ValueForm.Text;

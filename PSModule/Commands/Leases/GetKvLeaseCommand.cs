@@ -15,7 +15,7 @@ public sealed class GetKvLeaseCommand : KvReadCommandBase
     [Parameter(ParameterSetName = ByConnection, Position = 0)]
     [Parameter(ParameterSetName = ByName, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
     [IdTransformation(IdTransformationAttribute.OfLease, IsList = true)]
-    [ValidateNotNull]
+    [NotUnset]
     [ArgumentCompleter(typeof(KvLeaseCompleter))]
     public long[]? LeaseId { get; set; }
 

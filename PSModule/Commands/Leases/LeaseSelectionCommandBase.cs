@@ -9,12 +9,13 @@ public abstract class LeaseSelectionCommandBase : KvConnectedCommandBase
     [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
     [IdTransformation(IdTransformationAttribute.OfLease, IsList = true)]
     [ArgumentCompleter(typeof(KvLeaseCompleter))]
+    [AllowNull, AllowEmptyCollection]
+    [NotEmpty]
     public long[] LeaseId { get; set; } = [];
 
     private protected override bool FollowsInput => true;
 
-    /// <inheritdoc/>
-    protected override void ProcessRecord() => ForEach(LeaseId, Change);
+    private protected override void ProcessItem() => ForEach(LeaseId, Change);
 
     private protected abstract void Change(long id);
 

@@ -13,7 +13,7 @@ public sealed class NewKvLeaseCommand : KvConnectedCommandBase
     /// <summary>The time to live after each renewal, as a time span, text like 5m, or seconds. The server may extend it.</summary>
     [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
     [SecondsTransformation]
-    [ValidateTimeToLive]
+    [TimeToLive]
     public TimeSpan TimeToLive { get; set; }
 
     /// <summary>The id of the new lease. By default, the server chooses one.</summary>
@@ -21,8 +21,7 @@ public sealed class NewKvLeaseCommand : KvConnectedCommandBase
     [IdTransformation(IdTransformationAttribute.OfLease)]
     public long LeaseId { get; set; }
 
-    /// <inheritdoc/>
-    protected override void ProcessRecord()
+    private protected override void ProcessItem()
     {
         if (!ShouldProcess($"lease of {TimeToLive}", "Grant"))
         {

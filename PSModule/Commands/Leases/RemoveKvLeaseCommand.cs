@@ -9,10 +9,6 @@ namespace Kv.PowerShell.Commands;
 [OutputType(typeof(void))]
 public sealed class RemoveKvLeaseCommand : LeaseSelectionCommandBase
 {
-    private protected override bool IsWrite => true;
-
-    private protected override string AbsenceErrorId => KvErrorId.LeaseNotFound;
-
     private protected override void Change(long id)
     {
         if (ShouldProcess(Target(id), "Remove with the keys attached to it"))

@@ -15,12 +15,13 @@ public sealed class UseKvLeaseCommand : KvConnectedCommandBase
     /// <summary>How long the lease remains if the session ends unexpectedly, as a time span, text like 5m, or seconds.</summary>
     [Parameter(Mandatory = true, Position = 0, ValueFromPipelineByPropertyName = true)]
     [SecondsTransformation]
-    [ValidateTimeToLive]
+    [TimeToLive]
     public TimeSpan TimeToLive { get; set; }
 
     /// <summary>The script to run. It receives the lease as its first parameter.</summary>
     [Parameter(Mandatory = true, Position = 1)]
-    [ValidateNotNull]
+    [AllowNull]
+    [NotEmpty]
     public ScriptBlock? ScriptBlock { get; set; }
 
     /// <summary>On by default: stops the script and its programs as soon as the lease is lost. With
@@ -28,10 +29,7 @@ public sealed class UseKvLeaseCommand : KvConnectedCommandBase
     [Parameter]
     public SwitchParameter StopOnLoss { get; set; } = true;
 
-    private protected override bool IsPrecondition => StopOnLoss;
-
-    /// <inheritdoc/>
-    protected override void ProcessRecord()
+    private protected override void ProcessItem()
     {
         if (!ShouldProcess($"lease of {TimeToLive}", "Grant, and run the script block"))
         {
@@ -52,7 +50,6 @@ public sealed class UseKvLeaseCommand : KvConnectedCommandBase
         }
         catch (KvException failure)
         {
-            failure.EndsCommand |= !ToleratesErrors;
             Report(failure, null);
             return;
         }
@@ -73,7 +70,7 @@ public sealed class UseKvLeaseCommand : KvConnectedCommandBase
         if (!wasKept)
         {
             var message = $"The lease {lease} ended while the script was running, and its keys were deleted.";
-            Report(KvConnectionException.LeaseLost(message, StopOnLoss && !ToleratesErrors), lease);
+            Report(KvConnectionException.LeaseLost(message), lease);
         }
 
         // For a warning, the next renewal is early enough.

@@ -14,15 +14,14 @@ public sealed class GetKvLockCommand : KvConnectedCommandBase
     /// <summary>The names of the locks. By default, all. A name that ends in * selects all locks with that
     /// beginning, unless a lock has exactly that name.</summary>
     [Parameter(Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
-    [ValidateNotNullOrEmpty]
+    [NotEmpty]
     [ArgumentCompleter(typeof(KvLockCompleter))]
     [NameTransformation]
     public string[]? Name { get; set; }
 
     private protected override bool IsLookup => true;
 
-    /// <inheritdoc/>
-    protected override void ProcessRecord()
+    private protected override void ProcessItem()
     {
         if (Name is null)
         {

@@ -32,8 +32,7 @@ public sealed class LockKvResourceCommand : LockCommandBase
     [Parameter]
     public SwitchParameter Resume { get; set; }
 
-    /// <inheritdoc/>
-    protected override void ProcessRecord()
+    private protected override void ProcessItem()
     {
         CheckArguments();
         if (!ShouldProcess($"lock '{Name}'", "Take"))
@@ -41,7 +40,7 @@ public sealed class LockKvResourceCommand : LockCommandBase
             return;
         }
 
-        Require(Name, () =>
+        Try(Name, () =>
         {
             var held = Owner is null && !Resume && !NoExpiry ? Take(LeaseId) : TakeForOwner();
             ClaimOwner.Monitor(held.Claim);

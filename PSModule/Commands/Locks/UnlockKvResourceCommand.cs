@@ -20,13 +20,15 @@ public sealed class UnlockKvResourceCommand : KvConnectedCommandBase
 
     /// <summary>The keys of locks, which may belong to other sessions.</summary>
     [Parameter(Mandatory = true, ParameterSetName = "LockKey", ValueFromPipelineByPropertyName = true)]
-    [ValidateNotNullOrEmpty]
+    [AllowNull, AllowEmptyString, AllowEmptyCollection]
+    [NotEmpty]
     [KeyTransformation]
     public string[] LockKey { get; set; } = [];
 
     /// <summary>Holders or waiting clients from Get-KvLock.</summary>
     [Parameter(Mandatory = true, Position = 0, ParameterSetName = "Claim", ValueFromPipeline = true)]
-    [ValidateNotNull]
+    [AllowNull, AllowEmptyCollection]
+    [NotEmpty]
     public KvLockClaim[] Claim { get; set; } = [];
 
     /// <summary>Releases claims from Get-KvLock without asking. Other locks are always released without
@@ -38,24 +40,23 @@ public sealed class UnlockKvResourceCommand : KvConnectedCommandBase
     /// <summary>The name of a lock that has an owner.</summary>
     [Parameter(
         Mandatory = true, Position = 0, ParameterSetName = "Owner", ValueFromPipelineByPropertyName = true)]
-    [ValidateNotNullOrEmpty]
+    [AllowNull, AllowEmptyString]
+    [NotEmpty]
     [ArgumentCompleter(typeof(KvLockCompleter))]
     [KeyTransformation]
     public string? Name { get; set; }
 
     /// <summary>The name that was given to Lock-KvResource -Owner.</summary>
     [Parameter(Mandatory = true, ParameterSetName = "Owner")]
-    [ValidateNotNullOrEmpty]
+    [AllowNull, AllowEmptyString]
+    [NotEmpty]
     public string? Owner { get; set; }
-
-    private protected override bool IsWrite => true;
-
-    private protected override string AbsenceErrorId => KvErrorId.LeaseLost;
 
     private protected override bool FollowsInput => true;
 
-    /// <inheritdoc/>
-    protected override void ProcessRecord()
+    private protected override bool IsAnswer(KvException error) => error.ErrorId == KvErrorId.LeaseLost;
+
+    private protected override void ProcessItem()
     {
         ForEach(InputObject?.OfType<KvLock>() ?? [], ReleaseHeld);
         ForEach(LockKey, ReleaseKey);

@@ -12,7 +12,8 @@ public sealed class UseKvLockCommand : LockCommandBase
 {
     /// <summary>The script to run. It receives the lock as its first parameter.</summary>
     [Parameter(Mandatory = true, Position = 1)]
-    [ValidateNotNull]
+    [AllowNull]
+    [NotEmpty]
     public ScriptBlock? ScriptBlock { get; set; }
 
     /// <summary>On by default: stops the script and its programs as soon as the lock is lost. With
@@ -20,10 +21,7 @@ public sealed class UseKvLockCommand : LockCommandBase
     [Parameter]
     public SwitchParameter StopOnLoss { get; set; } = true;
 
-    private protected override bool IsPrecondition => StopOnLoss;
-
-    /// <inheritdoc/>
-    protected override void ProcessRecord()
+    private protected override void ProcessItem()
     {
         CheckArguments();
         if (!ShouldProcess($"lock '{Name}'", "Take, and run the script block"))
@@ -32,7 +30,7 @@ public sealed class UseKvLockCommand : LockCommandBase
         }
 
         KvLock? held = null;
-        Require(Name, () =>
+        Try(Name, () =>
         {
             if (StopOnLoss)
             {
@@ -59,7 +57,7 @@ public sealed class UseKvLockCommand : LockCommandBase
         if (!wasHeld)
         {
             var message = $"The lock '{Name}' was lost while the script was running.";
-            Report(KvConnectionException.LeaseLost(message, StopOnLoss && !ToleratesErrors), held);
+            Report(KvConnectionException.LeaseLost(message), held);
         }
     }
 

@@ -10,13 +10,12 @@ public sealed class ClearKvAlarmCommand : KvConnectedCommandBase
 {
     /// <summary>The alarms to clear, from Get-KvAlarm. By default, all active alarms.</summary>
     [Parameter(Position = 0, ValueFromPipeline = true)]
-    [ValidateNotNull]
+    [NotUnset]
     public KvAlarm[]? InputObject { get; set; }
 
     private protected override bool FollowsInput => true;
 
-    /// <inheritdoc/>
-    protected override void ProcessRecord() => ForEach(InputObject ?? All(), alarm =>
+    private protected override void ProcessItem() => ForEach(InputObject ?? All(), alarm =>
     {
         var request = new { Action = "DEACTIVATE", MemberID = alarm.MemberId, Alarm = alarm.Type };
         ConfirmAndSend(alarm.ToString(), "Clear", "/v3/maintenance/alarm", request);

@@ -15,7 +15,7 @@ public sealed class GetKvHashCommand : KvClusterCommandBase
     /// <summary>The last revision to hash. By default, the newest.</summary>
     [Parameter]
     [RevisionTransformation]
-    [ValidateRange(1, long.MaxValue)]
+    [Within(1, long.MaxValue)]
     public long Revision { get; set; }
 
     private protected override void Act()
@@ -40,7 +40,7 @@ public sealed class GetKvHashCommand : KvClusterCommandBase
             }
             else
             {
-                WriteError(failure!.ToErrorRecord(member));
+                ReportGap(failure!, member);
             }
         }
     }

@@ -18,13 +18,13 @@ public sealed class GetKvMetricCommand : KvReadCommandBase
     [Parameter(ParameterSetName = ByConnection, Position = 0)]
     [Parameter(ParameterSetName = ByName, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
     [SupportsWildcards]
-    [ValidateNotNullOrEmpty]
+    [NotEmpty]
     [NameTransformation]
     public string[] Name { get; set; } = ["*"];
 
     /// <summary>The nodes to read from. By default, all endpoints of the connection.</summary>
     [Parameter]
-    [ValidateNotNullOrEmpty]
+    [NotEmpty]
     public string[]? Endpoint { get; set; }
 
     private protected override void Read()

@@ -14,7 +14,7 @@ public sealed class GetKvSettingCommand : KvClusterCommandBase
     private protected override void Act()
     {
         var (settings, failures) = Send(static (client, call) => SettingsReview.ReadAsync(client.Core, call));
-        failures.ForEach(failure => Report(ClientError.NotAsked(failure), failure.Member));
         settings.ForEach(setting => WriteObject(new KvSetting(setting)));
+        failures.ForEach(failure => ReportGap(ClientError.NotAsked(failure), failure.Member));
     }
 }

@@ -24,29 +24,29 @@ public sealed class MeasureKvPerformanceCommand : KvClusterCommandBase
 
     /// <summary>The kinds of requests to measure.</summary>
     [Parameter(Position = 0)]
-    [ValidateNotNullOrEmpty]
+    [NotEmpty]
     public KvPerformanceOperation[] Operation { get; set; } = [KvPerformanceOperation.Put, KvPerformanceOperation.Get];
 
     /// <summary>The seconds to measure each kind.</summary>
     [Parameter]
     [Alias("Duration")]
     [DurationTransformation]
-    [ValidateRange(1, 3600)]
+    [Within(1, 3600)]
     public int DurationSeconds { get; set; } = 5;
 
     /// <summary>The number of parallel requests.</summary>
     [Parameter]
-    [ValidateRange(1, 64)]
+    [Within(1, 64)]
     public int Concurrency { get; set; } = 16;
 
     /// <summary>The size of each value in bytes.</summary>
     [Parameter]
-    [ValidateRange(0, 1_000_000)]
+    [Within(0, 1_000_000)]
     public int ValueSize { get; set; } = 256;
 
     /// <summary>The prefix of the test keys.</summary>
     [Parameter]
-    [ValidateNotNullOrEmpty]
+    [NotEmpty]
     [KeyTransformation]
     public string Prefix { get; set; } = "kv-measure/";
 

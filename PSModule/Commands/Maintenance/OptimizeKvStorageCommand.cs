@@ -16,8 +16,7 @@ public sealed class OptimizeKvStorageCommand : MemberSelectionCommandBase
 
     private protected override void Change(KvMember member) => _chosen.Add((member, Used));
 
-    /// <inheritdoc/>
-    protected override void EndProcessing()
+    private protected override void EndCommand()
     {
         foreach (var cluster in _chosen.GroupBy(static one => one.Connection, static one => one.Member))
         {

@@ -8,8 +8,6 @@ namespace Kv.PowerShell.Commands;
 [OutputType(typeof(void))]
 public sealed class UpdateKvDataKeyCommand : KvClusterCommandBase
 {
-    private protected override bool IsWrite => true;
-
     private protected override void Act()
     {
         if (!ShouldProcess($"{Used}", "Replace the data key, and encrypt all secrets again"))

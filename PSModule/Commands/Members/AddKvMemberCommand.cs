@@ -11,15 +11,15 @@ public sealed class AddKvMemberCommand : KvConnectedCommandBase
 {
     /// <summary>The URLs at which the other members reach it, such as http://10.0.0.4:2380.</summary>
     [Parameter(Mandatory = true, Position = 0, ValueFromPipelineByPropertyName = true)]
-    [ValidateNotNullOrEmpty]
+    [AllowNull, AllowEmptyString, AllowEmptyCollection]
+    [NotEmpty]
     public string[] PeerUrl { get; set; } = [];
 
     /// <summary>The member receives the log but cannot vote until it is promoted.</summary>
     [Parameter(ValueFromPipelineByPropertyName = true)]
     public SwitchParameter Learner { get; set; }
 
-    /// <inheritdoc/>
-    protected override void ProcessRecord()
+    private protected override void ProcessItem()
     {
         var target = string.Join(", ", PeerUrl);
         if (!ShouldProcess(target, Learner ? "Add a learner" : "Add a member"))

@@ -16,7 +16,7 @@ public sealed class GetKvMemberCommand : KvReadCommandBase
     [Parameter(ParameterSetName = ByConnection, Position = 0)]
     [Parameter(ParameterSetName = "Name", Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
     [SupportsWildcards]
-    [ValidateNotNullOrEmpty]
+    [NotEmpty]
     [ArgumentCompleter(typeof(KvMemberCompleter))]
     [NameTransformation]
     public string[]? Name { get; set; }
@@ -24,6 +24,8 @@ public sealed class GetKvMemberCommand : KvReadCommandBase
     /// <summary>The ids of the members, as numbers or in hexadecimal.</summary>
     [Parameter(ParameterSetName = "Id", Mandatory = true, ValueFromPipelineByPropertyName = true)]
     [IdTransformation(IdTransformationAttribute.OfMember)]
+    [AllowNull, AllowEmptyCollection]
+    [NotEmpty]
     public ulong[]? Id { get; set; }
 
     /// <summary>Does not request the status of the members.</summary>

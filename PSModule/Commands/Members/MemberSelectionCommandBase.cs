@@ -14,18 +14,22 @@ public abstract class MemberSelectionCommandBase : KvConnectedCommandBase
     /// <summary>The names of the members, with wildcards unless they are piped.</summary>
     [Parameter(ParameterSetName = "Name", Mandatory = true, Position = 0, ValueFromPipelineByPropertyName = true)]
     [SupportsWildcards]
-    [ValidateNotNullOrEmpty]
+    [AllowNull, AllowEmptyString, AllowEmptyCollection]
+    [NotEmpty]
     [ArgumentCompleter(typeof(KvMemberCompleter))]
     public string[]? Name { get; set; }
 
     /// <summary>The ids of the members, as numbers or in hexadecimal.</summary>
     [Parameter(ParameterSetName = "Id", Mandatory = true, ValueFromPipelineByPropertyName = true)]
     [IdTransformation(IdTransformationAttribute.OfMember, IsList = true)]
+    [AllowNull, AllowEmptyCollection]
+    [NotEmpty]
     public ulong[]? Id { get; set; }
 
     /// <summary>Members from Get-KvMember.</summary>
     [Parameter(ParameterSetName = "InputObject", Mandatory = true, ValueFromPipeline = true)]
-    [ValidateNotNull]
+    [AllowNull, AllowEmptyCollection]
+    [NotEmpty]
     public KvMember[]? InputObject { get; set; }
 
     /// <summary>Returns the members after the change; removed members as they were before.</summary>
@@ -34,8 +38,7 @@ public abstract class MemberSelectionCommandBase : KvConnectedCommandBase
 
     private protected override bool FollowsInput => true;
 
-    /// <inheritdoc/>
-    protected override void ProcessRecord() => ForEach(Selected(), Change);
+    private protected override void ProcessItem() => ForEach(Selected(), Change);
 
     private protected abstract void Change(KvMember member);
 

@@ -18,13 +18,12 @@ public sealed class SetKvMemberCommand : MemberSelectionCommandBase
 
     /// <summary>The new URLs at which the other members reach it.</summary>
     [Parameter]
-    [ValidateNotNullOrEmpty]
+    [NotEmpty]
     public string[]? PeerUrl { get; set; }
 
-    /// <inheritdoc/>
-    protected override void BeginProcessing()
+    private protected override void BeginCommand()
     {
-        base.BeginProcessing();
+        base.BeginCommand();
         if (!Promote && PeerUrl is null)
         {
             End(

@@ -13,7 +13,8 @@ public sealed class ClearKvSecretCommand : KvConnectedCommandBase
     /// prefixes.</summary>
     [Parameter(
         Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
-    [ValidateNotNullOrEmpty]
+    [AllowNull, AllowEmptyString, AllowEmptyCollection]
+    [NotEmpty]
     [ArgumentCompleter(typeof(KvKeyCompleter))]
     [NameTransformation]
     public string[] Key { get; set; } = [];
@@ -23,12 +24,9 @@ public sealed class ClearKvSecretCommand : KvConnectedCommandBase
     [UnsetTransformation(false)]
     public SwitchParameter Prefix { get; set; }
 
-    private protected override bool IsWrite => true;
-
     private protected override bool FollowsInput => true;
 
-    /// <inheritdoc/>
-    protected override void ProcessRecord()
+    private protected override void ProcessItem()
     {
         foreach (var range in EndOnFailure(Key, () => Array.ConvertAll(Key, RangeOf)))
         {

@@ -19,7 +19,8 @@ public sealed class GetKvSecretCommand : KvConnectedCommandBase
     [Parameter(
         Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
     [Alias("LiteralKey")]
-    [ValidateNotNullOrEmpty]
+    [AllowNull, AllowEmptyString, AllowEmptyCollection]
+    [NotEmpty]
     [ArgumentCompleter(typeof(KvKeyCompleter))]
     [NameTransformation]
     public string[] Key { get; set; } = [];
@@ -40,8 +41,10 @@ public sealed class GetKvSecretCommand : KvConnectedCommandBase
 
     private protected override bool FollowsInput => true;
 
-    /// <inheritdoc/>
-    protected override void ProcessRecord()
+    /// <summary>No script expects an empty password, so a missing secret is a failure.</summary>
+    private protected override bool IsAnswer(KvException error) => false;
+
+    private protected override void ProcessItem()
     {
         if (new[] { AsPlainText, AsBytes, AsVaultEntry }.Count(static form => form) > 1)
         {

@@ -12,13 +12,12 @@ public sealed class UpdateKvVaultCommand : ChangeCommandBase
 {
     /// <summary>The parameter Prefix of the vault.</summary>
     [Parameter(Position = 0, ValueFromPipelineByPropertyName = true)]
-    [ValidateNotNullOrEmpty]
+    [NotEmpty]
     [ArgumentCompleter(typeof(KvKeyCompleter))]
     [KeyTransformation]
     public string Prefix { get; set; } = "secrets/";
 
-    /// <inheritdoc/>
-    protected override void ProcessRecord() => Try(Prefix, () =>
+    private protected override void ProcessItem() => Try(Prefix, () =>
     {
         var range = KeyRange.Prefix(Prefix.TrimEnd('/') + "/value/");
         var rows = this.Rows(range.ToRequest()).ToList();

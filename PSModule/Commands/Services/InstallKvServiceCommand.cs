@@ -17,23 +17,23 @@ public sealed class InstallKvServiceCommand : ServiceCommandBase
     /// New-KvCluster. If there are no settings yet, the default accepts only connections from this machine.</summary>
     [Parameter(Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
     [Alias("FullName", "PSPath")]
-    [ValidateNotNullOrEmpty]
+    [NotEmpty]
     [NameTransformation]
     public string? ConfigurationPath { get; set; }
 
     /// <summary>The hosts of the cluster that the node joins, as for kvnode's --join.</summary>
     [Parameter]
-    [ValidateNotNullOrEmpty]
+    [NotEmpty]
     public string[]? Join { get; set; }
 
     /// <summary>The name or address at which others reach this machine. By default, its entry in -Join, or the machine's name.</summary>
     [Parameter]
-    [ValidateNotNullOrEmpty]
+    [NotEmpty]
     public string? HostName { get; set; }
 
     /// <summary>The key from kvnode cluster-key. It is copied next to the settings, where only the service can read it.</summary>
     [Parameter]
-    [ValidateNotNullOrEmpty]
+    [NotEmpty]
     public string? ClusterKeyFile { get; set; }
 
     /// <summary>Does not start the service.</summary>
@@ -44,10 +44,7 @@ public sealed class InstallKvServiceCommand : ServiceCommandBase
     [Parameter]
     public SwitchParameter PassThru { get; set; }
 
-    private protected override bool IsWrite => true;
-
-    /// <inheritdoc/>
-    protected override void ProcessRecord() => TryFiles(ServiceName, KvErrorId.ServiceFailed, () =>
+    private protected override void ProcessItem() => TryFiles(ServiceName, KvErrorId.ServiceFailed, () =>
     {
         var configuration = ConfigurationPath is null ? null : FullPath(ConfigurationPath);
         var converted = configuration is not null && EnvironmentFile.Is(configuration) ? EnvironmentFile.Read(configuration) : null;

@@ -19,13 +19,13 @@ public abstract class ServiceCommandBase : NodeProgramCommandBase
 
     /// <summary>The name of the Windows service, which has its own folders and account. The systemd unit is always named kvnode.</summary>
     [Parameter]
-    [ValidateNotNullOrEmpty]
+    [NotEmpty]
     public string Name { get; set; } = NameDefault;
 
     /// <summary>Installs the files under this folder, for a package or an image, without changing the running system. Only for
     /// systemd.</summary>
     [Parameter]
-    [ValidateNotNullOrEmpty]
+    [NotEmpty]
     public string? Root { get; set; }
 
     private protected string ServiceName => NodeProcess.IsWindows ? Name : NameDefault + ".service";

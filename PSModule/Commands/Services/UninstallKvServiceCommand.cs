@@ -10,11 +10,10 @@ public sealed class UninstallKvServiceCommand : ServiceCommandBase
 {
     /// <summary>A service returned by Install-KvService; only its name is used.</summary>
     [Parameter(Position = 0, ValueFromPipeline = true)]
-    [ValidateNotNull]
+    [NotUnset]
     public KvService? InputObject { get; set; }
 
-    /// <inheritdoc/>
-    protected override void ProcessRecord()
+    private protected override void ProcessItem()
     {
         Name = InputObject?.Name ?? Name;
         Try(ServiceName, () =>

@@ -14,12 +14,12 @@ public sealed class GetKvSnapshotCommand : NodeProgramCommandBase
     /// <summary>The snapshot files.</summary>
     [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
     [Alias("FilePath", "FullName", "PSPath")]
-    [ValidateNotNullOrEmpty]
+    [AllowNull, AllowEmptyString, AllowEmptyCollection]
+    [NotEmpty]
     [NameTransformation]
     public string[] Path { get; set; } = [];
 
-    /// <inheritdoc/>
-    protected override void ProcessRecord() => ForEach(Path.Select(FullPath), path =>
+    private protected override void ProcessItem() => ForEach(Path.Select(FullPath), path =>
     {
         var text = RunProgram($"Checking {path}", KvErrorId.SnapshotInvalid, ["snapshot", "status", path, "--write-out", "json"]);
         var fields = JObject.Parse(text);

@@ -35,14 +35,16 @@ public sealed class RestoreKvSnapshotCommand : NodeProgramCommandBase
     [Parameter(Mandatory = true, Position = 0, ParameterSetName = ByNode)]
     [Parameter(Mandatory = true, Position = 0, ParameterSetName = ByDirectory, ValueFromPipelineByPropertyName = true)]
     [Alias("FilePath", "FullName", "PSPath")]
-    [ValidateNotNullOrEmpty]
+    [AllowNull, AllowEmptyString]
+    [NotEmpty]
     public string Path { get; set; } = string.Empty;
 
     /// <summary>The directory or URL of a continuous backup.</summary>
     [Parameter(Mandatory = true, ParameterSetName = BackupByNode)]
     [Parameter(Mandatory = true, ParameterSetName = BackupByDirectory, ValueFromPipelineByPropertyName = true)]
     [Alias("Destination")]
-    [ValidateNotNullOrEmpty]
+    [AllowNull, AllowEmptyString]
+    [NotEmpty]
     public string? From { get; set; }
 
     /// <summary>Restores everything written before this time, with a precision of one second. By default, the latest
@@ -56,13 +58,13 @@ public sealed class RestoreKvSnapshotCommand : NodeProgramCommandBase
     [Parameter(ParameterSetName = BackupByNode)]
     [Parameter(ParameterSetName = BackupByDirectory)]
     [RevisionTransformation]
-    [ValidateRange(1, long.MaxValue)]
+    [Within(1, long.MaxValue)]
     public long Revision { get; set; }
 
     /// <summary>The file with the keys of an encrypted backup.</summary>
     [Parameter(ParameterSetName = BackupByNode)]
     [Parameter(ParameterSetName = BackupByDirectory)]
-    [ValidateNotNullOrEmpty]
+    [NotEmpty]
     public string? BackupKeyFile { get; set; }
 
     /// <summary>If the backup is damaged, restores what is left. Warnings say what is missing or may be outdated.</summary>
@@ -74,49 +76,51 @@ public sealed class RestoreKvSnapshotCommand : NodeProgramCommandBase
     /// <summary>The new destination for the backups of these nodes. The restored cluster cannot use that of the old one.</summary>
     [Parameter(ParameterSetName = ByNode)]
     [Parameter(ParameterSetName = BackupByNode)]
-    [ValidateNotNullOrEmpty]
+    [NotEmpty]
     public string? BackupTo { get; set; }
 
     /// <summary>All nodes of a local cluster, which must be stopped.</summary>
     [Parameter(Mandatory = true, ParameterSetName = ByNode, ValueFromPipeline = true)]
     [Parameter(Mandatory = true, ParameterSetName = BackupByNode, ValueFromPipeline = true)]
-    [ValidateNotNullOrEmpty]
+    [AllowNull, AllowEmptyCollection]
+    [NotEmpty]
     public KvNode[] InputObject { get; set; } = [];
 
     /// <summary>The data directory to create.</summary>
     [Parameter(Mandatory = true, ParameterSetName = ByDirectory)]
     [Parameter(Mandatory = true, ParameterSetName = BackupByDirectory)]
-    [ValidateNotNullOrEmpty]
+    [AllowNull, AllowEmptyString]
+    [NotEmpty]
     public string? DataDirectory { get; set; }
 
     /// <summary>The name of the node.</summary>
     [Parameter(ParameterSetName = ByDirectory)]
     [Parameter(ParameterSetName = BackupByDirectory)]
-    [ValidateNotNullOrEmpty]
+    [NotEmpty]
     public string? Name { get; set; }
 
     /// <summary>The members of the new cluster, as name=peer-url. By default, only this node.</summary>
     [Parameter(ParameterSetName = ByDirectory)]
     [Parameter(ParameterSetName = BackupByDirectory)]
-    [ValidateNotNullOrEmpty]
+    [NotEmpty]
     public string[]? InitialCluster { get; set; }
 
     /// <summary>The token of the new cluster.</summary>
     [Parameter(ParameterSetName = ByDirectory)]
     [Parameter(ParameterSetName = BackupByDirectory)]
-    [ValidateNotNullOrEmpty]
+    [NotEmpty]
     public string? Token { get; set; }
 
     /// <summary>The URLs at which the other nodes reach this one.</summary>
     [Parameter(ParameterSetName = ByDirectory)]
     [Parameter(ParameterSetName = BackupByDirectory)]
-    [ValidateNotNullOrEmpty]
+    [NotEmpty]
     public string[]? PeerUrl { get; set; }
 
     /// <summary>Raises the revision by this number and compacts the history. By default, the revision is
     /// raised so far that none is used twice. 0 gives a copy with the saved revision and history.</summary>
     [Parameter]
-    [ValidateRange(0, long.MaxValue)]
+    [Within(0, long.MaxValue)]
     public long BumpRevision { get; set; }
 
     /// <summary>The current time, from which the new revision follows. Members that are restored by separate
@@ -133,7 +137,7 @@ public sealed class RestoreKvSnapshotCommand : NodeProgramCommandBase
     /// <summary>The file from Save-KvDataKey. Secrets need it unless the source is an
     /// encrypted backup, or the old data directory has the keys.</summary>
     [Parameter]
-    [ValidateNotNullOrEmpty]
+    [NotEmpty]
     public string? DataKeyFile { get; set; }
 
     /// <summary>If a data key is missing, continues without the values of its secrets.</summary>
@@ -146,14 +150,11 @@ public sealed class RestoreKvSnapshotCommand : NodeProgramCommandBase
     [Parameter(ParameterSetName = BackupByNode)]
     public SwitchParameter PassThru { get; set; }
 
-    private protected override bool IsWrite => true;
-
     private string Source => From ?? Path;
 
     private bool HasBump => MyInvocation.BoundParameters.ContainsKey(nameof(BumpRevision));
 
-    /// <inheritdoc/>
-    protected override void ProcessRecord()
+    private protected override void ProcessItem()
     {
         if (At is not null && Revision > 0)
         {
@@ -181,8 +182,7 @@ public sealed class RestoreKvSnapshotCommand : NodeProgramCommandBase
         });
     }
 
-    /// <inheritdoc/>
-    protected override void EndProcessing()
+    private protected override void EndCommand()
     {
         foreach (var node in _nodes.Distinct())
         {

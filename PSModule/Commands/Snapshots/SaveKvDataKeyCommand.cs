@@ -15,11 +15,10 @@ public sealed class SaveKvDataKeyCommand : KvReadCommandBase
     [Parameter(ParameterSetName = nameof(Path), Mandatory = true, Position = 0, ValueFromPipeline = true,
         ValueFromPipelineByPropertyName = true)]
     [Alias("FilePath", "PSPath")]
-    [ValidateNotNullOrEmpty]
+    [AllowNull, AllowEmptyString]
+    [NotEmpty]
     [NameTransformation]
     public string Path { get; set; } = string.Empty;
-
-    private protected override bool IsWrite => true;
 
     private protected override void Read()
     {

@@ -14,7 +14,8 @@ public sealed class SaveKvSnapshotCommand : KvReadCommandBase
     [Parameter(ParameterSetName = ByConnection, Mandatory = true, Position = 0)]
     [Parameter(ParameterSetName = nameof(Path), Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
     [Alias("FilePath", "PSPath")]
-    [ValidateNotNullOrEmpty]
+    [AllowNull, AllowEmptyString]
+    [NotEmpty]
     [NameTransformation]
     public string Path { get; set; } = string.Empty;
 
@@ -22,8 +23,6 @@ public sealed class SaveKvSnapshotCommand : KvReadCommandBase
     [Parameter]
     [UnsetTransformation(false)]
     public SwitchParameter Force { get; set; }
-
-    private protected override bool IsWrite => true;
 
     private protected override void Read()
     {

@@ -10,7 +10,7 @@ public sealed class GetKvTaskCommand : TaskCommandBase
 {
     /// <summary>The names of the tasks. By default, all.</summary>
     [Parameter(Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
-    [ValidateNotNullOrEmpty]
+    [NotEmpty]
     [SupportsWildcards]
     [ArgumentCompleter(typeof(KvTaskCompleter))]
     [NameTransformation]
@@ -20,13 +20,12 @@ public sealed class GetKvTaskCommand : TaskCommandBase
     /// 15m. The default is one hour.</summary>
     [Parameter]
     [DurationTransformation]
-    [ValidateRange(0, int.MaxValue)]
+    [Within(0, int.MaxValue)]
     public int GraceSec { get; set; } = (int)TaskReport.DefaultGrace.TotalSeconds;
 
     private protected override bool IsLookup => true;
 
-    /// <inheritdoc/>
-    protected override void ProcessRecord() => ForEach(Name, name =>
+    private protected override void ProcessItem() => ForEach(Name, name =>
         Find(name, TimeSpan.FromSeconds(GraceSec), hasRuns: false)
             .ForEach(task => WriteObject(new KvTask(task))));
 }

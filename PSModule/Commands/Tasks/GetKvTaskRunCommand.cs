@@ -11,7 +11,7 @@ public sealed class GetKvTaskRunCommand : TaskCommandBase
 {
     /// <summary>The names of the tasks. By default, all.</summary>
     [Parameter(Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
-    [ValidateNotNullOrEmpty]
+    [NotEmpty]
     [SupportsWildcards]
     [ArgumentCompleter(typeof(KvTaskCompleter))]
     [NameTransformation]
@@ -25,8 +25,7 @@ public sealed class GetKvTaskRunCommand : TaskCommandBase
 
     private protected override bool FollowsInput => true;
 
-    /// <inheritdoc/>
-    protected override void ProcessRecord() => ForEach(Name, name =>
+    private protected override void ProcessItem() => ForEach(Name, name =>
         Find(name, TaskReport.DefaultGrace, hasRuns: !Output).ForEach(Output ? WriteOutput : WriteRuns));
 
     private void WriteOutput(TaskReport task)

@@ -19,13 +19,15 @@ public sealed partial class InvokeKvTaskCommand
 
     /// <summary>The script to run. It receives the run as $_ and as its first parameter.</summary>
     [Parameter(Mandatory = true, Position = 1, ParameterSetName = BlockSet)]
-    [ValidateNotNull]
+    [AllowNull]
+    [NotEmpty]
     public ScriptBlock? ScriptBlock { get; set; }
 
     /// <summary>The script file or program to run. If this machine cannot start it, another machine can still
     /// run the occurrence.</summary>
     [Parameter(Mandatory = true, ParameterSetName = FileSet)]
-    [ValidateNotNullOrEmpty]
+    [AllowNull, AllowEmptyString]
+    [NotEmpty]
     public string? FilePath { get; set; }
 
     /// <summary>The arguments for -FilePath. A script file receives them by position.</summary>

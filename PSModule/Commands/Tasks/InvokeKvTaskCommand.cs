@@ -36,14 +36,14 @@ public sealed partial class InvokeKvTaskCommand : TaskCommandBase
     /// <summary>How late an occurrence may start, as a time span, text like 2h, or seconds. A later one is
     /// missed. By default, it may start until the next one is due.</summary>
     [Parameter]
-    [ValidateNotNull]
+    [NotUnset]
     [SecondsTransformation]
     public TimeSpan? StartWithin { get; set; }
 
     /// <summary>How long a run may take, as a time span, text like 2h, or seconds. A longer run is stopped,
     /// and has failed. By default, there is no limit.</summary>
     [Parameter]
-    [ValidateNotNull]
+    [NotUnset]
     [SecondsTransformation]
     public TimeSpan? TimeLimit { get; set; }
 
@@ -55,35 +55,17 @@ public sealed partial class InvokeKvTaskCommand : TaskCommandBase
     /// <summary>How often an occurrence may start. With the default of 1, a run that fails or is interrupted
     /// is not repeated.</summary>
     [Parameter]
-    [ValidateRange(1, TaskCall.AttemptsMax)]
+    [Within(1, TaskCall.AttemptsMax)]
     public int MaxAttempts { get; set; } = 1;
 
     /// <summary>How soon a run counts as interrupted if its machine dies or cannot reach the cluster, as a
     /// time span, text like 5m, or seconds. The default is one minute.</summary>
     [Parameter]
     [SecondsTransformation]
-    [ValidateTimeToLive]
+    [TimeToLive]
     public TimeSpan TimeToLive { get; set; } = TimeSpan.FromSeconds(60);
 
-    /// <summary>A scheduler sees a failure only if it ends the script.</summary>
-    private protected override bool IsPrecondition => true;
-
-    /// <inheritdoc/>
-    protected override void ProcessRecord()
-    {
-        try
-        {
-            Call();
-        }
-        catch (KvException failure) when (ToleratesErrors)
-        {
-            Report(failure, Name);
-        }
-        catch (KvException failure)
-        {
-            End(failure, Name);
-        }
-    }
+    private protected override void ProcessItem() => Try(Name, Call);
 
     private void Call()
     {

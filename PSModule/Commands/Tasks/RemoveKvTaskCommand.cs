@@ -11,19 +11,15 @@ public sealed class RemoveKvTaskCommand : TaskCommandBase
     /// <summary>The names of the tasks. No wildcards.</summary>
     [Parameter(
         Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
-    [ValidateNotNullOrEmpty]
+    [AllowNull, AllowEmptyString, AllowEmptyCollection]
+    [NotEmpty]
     [ArgumentCompleter(typeof(KvTaskCompleter))]
     [NameTransformation]
     public string[] Name { get; set; } = [];
 
-    private protected override bool IsWrite => true;
-
-    private protected override string AbsenceErrorId => KvErrorId.TaskNotFound;
-
     private protected override bool FollowsInput => true;
 
-    /// <inheritdoc/>
-    protected override void ProcessRecord() => ForEach(Name, name =>
+    private protected override void ProcessItem() => ForEach(Name, name =>
     {
         var store = StoreOf(name);
         if (ShouldProcess($"task '{name}'", "Remove, so that any later call runs the task as a new one"))

@@ -9,23 +9,21 @@ public sealed class RestartKvTaskCommand : TaskCommandBase
 {
     /// <summary>The name of the task. No wildcards.</summary>
     [Parameter(Mandatory = true, Position = 0, ValueFromPipelineByPropertyName = true)]
-    [ValidateNotNullOrEmpty]
+    [AllowNull, AllowEmptyString]
+    [NotEmpty]
     [ArgumentCompleter(typeof(KvTaskCompleter))]
     public string Name { get; set; } = "";
 
     /// <summary>A scheduled time from Get-KvTaskRun. By default, the latest one that has run, or the latest
     /// of the schedule if the task has never run.</summary>
     [Parameter(Position = 1, ValueFromPipelineByPropertyName = true)]
-    [ValidateNotNull]
+    [NotUnset]
     [TimeTransformation]
     public DateTime? Occurrence { get; set; }
 
-    private protected override bool IsWrite => true;
-
     private protected override bool FollowsInput => true;
 
-    /// <inheritdoc/>
-    protected override void ProcessRecord() => Try(Name, () =>
+    private protected override void ProcessItem() => Try(Name, () =>
     {
         var (store, time) = (StoreOf(Name), Occurrence?.ToUniversalTime());
         var subject = time is { } given ? $"the occurrence {TaskTimes.Show(given)}" : "the latest occurrence";

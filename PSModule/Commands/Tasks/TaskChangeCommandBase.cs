@@ -9,25 +9,23 @@ public abstract class TaskChangeCommandBase : TaskCommandBase, ICommented
     /// <summary>The names of the tasks. No wildcards.</summary>
     [Parameter(
         Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
-    [ValidateNotNullOrEmpty]
+    [AllowNull, AllowEmptyString, AllowEmptyCollection]
+    [NotEmpty]
     [ArgumentCompleter(typeof(KvTaskCompleter))]
     [NameTransformation]
     public string[] Name { get; set; } = [];
 
     /// <summary>Why the change is made. Get-KvTask shows the comment of a suspension.</summary>
     [Parameter]
-    [ValidateLength(0, ChangeCommandBase.CommentLengthMax)]
+    [CommentText]
     public string? Comment { get; set; }
-
-    private protected override bool IsWrite => true;
 
     private protected override bool FollowsInput => true;
 
     /// <summary>Describes the change in a confirmation.</summary>
     private protected abstract string Action { get; }
 
-    /// <inheritdoc/>
-    protected override void ProcessRecord() => ForEach(Name, name =>
+    private protected override void ProcessItem() => ForEach(Name, name =>
     {
         var store = StoreOf(name);
         if (ShouldProcess($"task '{name}'", Action))

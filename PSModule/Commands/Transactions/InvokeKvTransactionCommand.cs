@@ -19,23 +19,24 @@ public sealed class InvokeKvTransactionCommand : KvConnectedCommandBase, ICommen
     /// <summary>The comparisons, from New-KvCompare. Without this parameter, the operations of -Then always
     /// run. An empty list is an error.</summary>
     [Parameter(ParameterSetName = "Parts")]
-    [ValidateNotNull]
+    [NotUnset]
     public KvCompare[] If { get; set; } = [];
 
     /// <summary>The operations to run if all comparisons are true, from New-KvOperation.</summary>
     [Parameter(Position = 0, ParameterSetName = "Parts", ValueFromPipeline = true)]
-    [ValidateNotNull]
+    [NotUnset]
     public KvOperation[] Then { get; set; } = [];
 
     /// <summary>The operations to run otherwise.</summary>
     [Parameter(ParameterSetName = "Parts")]
-    [ValidateNotNull]
+    [NotUnset]
     public KvOperation[] Else { get; set; } = [];
 
     /// <summary>The transaction in the format of etcdctl txn: the comparisons, an empty line, the operations to run if they are
     /// true, an empty line, and the operations to run otherwise.</summary>
     [Parameter(Mandatory = true, ParameterSetName = "Text", ValueFromPipelineByPropertyName = true)]
-    [ValidateNotNullOrEmpty]
+    [AllowNull, AllowEmptyString]
+    [NotEmpty]
     public string Text { get; set; } = string.Empty;
 
     /// <summary>Returns values as byte arrays.</summary>
@@ -48,17 +49,14 @@ public sealed class InvokeKvTransactionCommand : KvConnectedCommandBase, ICommen
 
     /// <summary>Why the change is made, such as the id of a commit. Get-KvChange shows it.</summary>
     [Parameter]
-    [ValidateLength(0, ChangeCommandBase.CommentLengthMax)]
+    [CommentText]
     public string? Comment { get; set; }
-
-    private protected override bool IsWrite => true;
 
     private ValueForm Form => AsJson ? ValueForm.Json : AsByteStream ? ValueForm.Bytes : ValueForm.Text;
 
     private protected override bool FollowsInput => true;
 
-    /// <inheritdoc/>
-    protected override void ProcessRecord()
+    private protected override void ProcessItem()
     {
         if (ParameterSetName == "Parts")
         {
@@ -73,8 +71,7 @@ public sealed class InvokeKvTransactionCommand : KvConnectedCommandBase, ICommen
         });
     }
 
-    /// <inheritdoc/>
-    protected override void EndProcessing()
+    private protected override void EndCommand()
     {
         if (ParameterSetName != "Parts")
         {

@@ -18,7 +18,8 @@ public sealed class NewKvCompareCommand : KvCommandBase
     [Parameter(Mandatory = true, Position = 0, ParameterSetName = "LeaseId", ValueFromPipelineByPropertyName = true)]
     [Parameter(Mandatory = true, Position = 0, ParameterSetName = "Exists", ValueFromPipelineByPropertyName = true)]
     [Parameter(Mandatory = true, Position = 0, ParameterSetName = "Absent", ValueFromPipelineByPropertyName = true)]
-    [ValidateNotNullOrEmpty]
+    [AllowNull, AllowEmptyString]
+    [NotEmpty]
     [ArgumentCompleter(typeof(KvKeyCompleter))]
     [KeyTransformation]
     public string Key { get; set; } = string.Empty;
@@ -30,6 +31,8 @@ public sealed class NewKvCompareCommand : KvCommandBase
 
     /// <summary>The comparison operator.</summary>
     [Parameter]
+    [UnsetTransformation((KvCompareOperator)(-1))]
+    [NotEmpty]
     public KvCompareOperator Operator { get; set; }
 
     /// <summary>Compares the value.</summary>
@@ -45,17 +48,17 @@ public sealed class NewKvCompareCommand : KvCommandBase
 
     /// <summary>Compares the number of writes since the key was created.</summary>
     [Parameter(Mandatory = true, ParameterSetName = "Version")]
-    [ValidateRange(0, long.MaxValue)]
+    [Within(0, long.MaxValue)]
     public long Version { get; set; }
 
     /// <summary>Compares the revision at which the key was created.</summary>
     [Parameter(Mandatory = true, ParameterSetName = "CreateRevision")]
-    [ValidateRange(0, long.MaxValue)]
+    [Within(0, long.MaxValue)]
     public long CreateRevision { get; set; }
 
     /// <summary>Compares the revision of the last write.</summary>
     [Parameter(Mandatory = true, ParameterSetName = "ModRevision")]
-    [ValidateRange(0, long.MaxValue)]
+    [Within(0, long.MaxValue)]
     public long ModRevision { get; set; }
 
     /// <summary>Compares the lease of the key.</summary>
@@ -73,14 +76,11 @@ public sealed class NewKvCompareCommand : KvCommandBase
 
     /// <summary>Requires that these keys have not changed since they were read.</summary>
     [Parameter(Mandatory = true, ParameterSetName = "Unchanged", ValueFromPipeline = true)]
-    [ValidateNotNull]
+    [AllowNull]
+    [NotEmpty]
     public KvRow? Unchanged { get; set; }
 
-    /// <summary>A transaction must not run without a comparison that has failed here.</summary>
-    private protected override bool IsWrite => true;
-
-    /// <inheritdoc/>
-    protected override void ProcessRecord()
+    private protected override void ProcessItem()
     {
         var keys = Keys();
         Try(Key, () =>

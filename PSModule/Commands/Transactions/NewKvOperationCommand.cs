@@ -13,11 +13,14 @@ public sealed class NewKvOperationCommand : KvCommandBase
 {
     /// <summary>The type of the operation: Get, Put or Remove.</summary>
     [Parameter(Mandatory = true, Position = 0)]
+    [UnsetTransformation((KvOperationType)(-1))]
+    [NotEmpty]
     public KvOperationType Type { get; set; }
 
     /// <summary>The key, or with -Prefix the prefix of the keys.</summary>
     [Parameter(Mandatory = true, Position = 1, ValueFromPipelineByPropertyName = true)]
-    [ValidateNotNullOrEmpty]
+    [AllowNull, AllowEmptyString]
+    [NotEmpty]
     [ArgumentCompleter(typeof(KvKeyCompleter))]
     [KeyTransformation]
     public string Key { get; set; } = string.Empty;
@@ -48,13 +51,9 @@ public sealed class NewKvOperationCommand : KvCommandBase
     [Parameter]
     public SwitchParameter Secret { get; set; }
 
-    /// <summary>A transaction must not run without an operation that has failed here.</summary>
-    private protected override bool IsWrite => true;
-
-    /// <inheritdoc/>
-    protected override void BeginProcessing()
+    private protected override void BeginCommand()
     {
-        base.BeginProcessing();
+        base.BeginCommand();
 
         // Piped keys are not bound yet. Their values and leases are not arguments of the user.
         string[] ofPut = [nameof(Value), nameof(LeaseId), nameof(AsJson), nameof(Secret)];
@@ -69,8 +68,7 @@ public sealed class NewKvOperationCommand : KvCommandBase
         }
     }
 
-    /// <inheritdoc/>
-    protected override void ProcessRecord()
+    private protected override void ProcessItem()
     {
         var isPut = Type == KvOperationType.Put;
         var hasValue = MyInvocation.BoundParameters.ContainsKey(nameof(Value));

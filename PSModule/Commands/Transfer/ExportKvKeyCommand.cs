@@ -20,20 +20,22 @@ public sealed class ExportKvKeyCommand : KvConnectedCommandBase
     /// <summary>The file to write. If the path ends in a slash or is an existing folder, writes one file per key.</summary>
     [Parameter(Mandatory = true, Position = 0, ValueFromPipelineByPropertyName = true)]
     [Alias("FilePath", "PSPath")]
-    [ValidateNotNullOrEmpty]
+    [AllowNull, AllowEmptyString]
+    [NotEmpty]
     public string Path { get; set; } = string.Empty;
 
     /// <summary>The keys, with wildcards. By default, all keys.</summary>
     [Parameter(Position = 1, ParameterSetName = "Key")]
     [SupportsWildcards]
-    [ValidateNotNullOrEmpty]
+    [NotEmpty]
     [ArgumentCompleter(typeof(KvKeyCompleter))]
     [KeyTransformation]
     public string Key { get; set; } = "*";
 
     /// <summary>Exports all keys with this prefix.</summary>
     [Parameter(Mandatory = true, ParameterSetName = "Prefix")]
-    [ValidateNotNullOrEmpty]
+    [AllowNull, AllowEmptyString]
+    [NotEmpty]
     [ArgumentCompleter(typeof(KvKeyCompleter))]
     [KeyTransformation]
     public string Prefix { get; set; } = string.Empty;
@@ -44,7 +46,7 @@ public sealed class ExportKvKeyCommand : KvConnectedCommandBase
 
     /// <summary>The separator in keys. Each part of a key becomes a nested map or a folder.</summary>
     [Parameter]
-    [ValidateNotNullOrEmpty]
+    [NotEmpty]
     public string Separator { get; set; } = "/";
 
     /// <summary>Writes keys that are numbered from 0 without a gap as an array in JSON, YAML, TOML and
@@ -60,7 +62,7 @@ public sealed class ExportKvKeyCommand : KvConnectedCommandBase
     /// <summary>Replaces the separator of the keys in the names of a .env file. By default __, which .NET
     /// reads as the end of a section's name. A -Separator that is valid in a name stays.</summary>
     [Parameter]
-    [ValidateNotNullOrEmpty]
+    [NotEmpty]
     public string? VariableSeparator { get; set; }
 
     /// <summary>Converts the names of a .env file to upper case.</summary>
@@ -90,7 +92,7 @@ public sealed class ExportKvKeyCommand : KvConnectedCommandBase
     /// <summary>Exports the keys at this revision.</summary>
     [Parameter]
     [RevisionTransformation]
-    [ValidateRange(1, long.MaxValue)]
+    [Within(1, long.MaxValue)]
     public long Revision { get; set; }
 
     /// <summary>Overwrites an existing file, or the files in an existing folder.</summary>
@@ -106,17 +108,14 @@ public sealed class ExportKvKeyCommand : KvConnectedCommandBase
     /// <summary>The connection to use, or the name of its cluster. By default, that of the
     /// runspace.</summary>
     [Parameter(ValueFromPipeline = true)]
-    [ValidateNotNull]
+    [NotUnset]
     [ConnectionTransformation]
     [ConnectionName]
     public override KvConnection? Connection { get; set; }
 
-    private protected override bool IsWrite => true;
-
     private protected override bool AwaitsConnection => MyInvocation.ExpectingInput;
 
-    /// <inheritdoc/>
-    protected override void ProcessRecord()
+    private protected override void ProcessItem()
     {
         Use();
         var path = FullPath(Path);

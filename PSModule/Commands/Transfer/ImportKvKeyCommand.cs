@@ -20,7 +20,7 @@ public sealed class ImportKvKeyCommand : KeyFileCommandBase
 
     /// <summary>The prefix to add to each key.</summary>
     [Parameter]
-    [ValidateNotNullOrEmpty]
+    [NotEmpty]
     [KeyTransformation]
     public string Prefix { get; set; } = string.Empty;
 
@@ -28,8 +28,7 @@ public sealed class ImportKvKeyCommand : KeyFileCommandBase
     [Parameter]
     public SwitchParameter IfAbsent { get; set; }
 
-    /// <inheritdoc/>
-    protected override void EndProcessing() => Try(string.Join(", ", Files), () => Reading(() =>
+    private protected override void EndCommand() => Try(string.Join(", ", Files), () => Reading(() =>
     {
         var prefix = new KeyPrefix(Prefix, Separator);
         if (Files.Count == 1 && KeyFile.Find(Files[0], Format, Separator) is { IsExact: true } export)

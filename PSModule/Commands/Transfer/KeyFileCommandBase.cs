@@ -21,14 +21,16 @@ public abstract class KeyFileCommandBase : ChangeCommandBase
     [Parameter(Mandatory = true, Position = 0, ParameterSetName = ByPath, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
     [Alias("FilePath")]
     [SupportsWildcards]
-    [ValidateNotNullOrEmpty]
+    [AllowNull, AllowEmptyString, AllowEmptyCollection]
+    [NotEmpty]
     [NameTransformation]
     public string[] Path { get; set; } = [];
 
     /// <summary>The exact paths of the files, in which *, ? and [ are not wildcards.</summary>
     [Parameter(Mandatory = true, ParameterSetName = ByLiteralPath, ValueFromPipelineByPropertyName = true)]
     [Alias("PSPath")]
-    [ValidateNotNullOrEmpty]
+    [AllowNull, AllowEmptyString, AllowEmptyCollection]
+    [NotEmpty]
     public string[] LiteralPath { get; set; } = [];
 
     /// <summary>The format of the files. By default, it depends on the first line and the extension.</summary>
@@ -37,14 +39,13 @@ public abstract class KeyFileCommandBase : ChangeCommandBase
 
     /// <summary>The separator that joins the names of nested maps or folders to a key.</summary>
     [Parameter]
-    [ValidateNotNullOrEmpty]
+    [NotEmpty]
     public string Separator { get; set; } = "/";
 
     /// <summary>The full paths of the files.</summary>
     private protected List<string> Files => [.. _groups.SelectMany(static group => group).Distinct()];
 
-    /// <inheritdoc/>
-    protected override void ProcessRecord()
+    private protected override void ProcessItem()
     {
         var groups = ParameterSetName == ByLiteralPath
             ? LiteralPath.Select(path => new List<string> { FullPath(path) })

@@ -25,12 +25,14 @@ public sealed class SyncKvKeyCommand : KeyFileCommandBase
 
     /// <summary>Keys from Get-KvKey, usually of another cluster. They must begin with -Prefix.</summary>
     [Parameter(Mandatory = true, ParameterSetName = ByRow, ValueFromPipeline = true)]
-    [ValidateNotNull]
+    [AllowNull, AllowEmptyCollection]
+    [NotEmpty]
     public KvKey[] InputObject { get; set; } = [];
 
     /// <summary>A folder of the same cluster, whose keys take the place of a file.</summary>
     [Parameter(Mandatory = true, ParameterSetName = BySource, ValueFromPipelineByPropertyName = true)]
-    [ValidateNotNullOrEmpty]
+    [AllowNull, AllowEmptyString]
+    [NotEmpty]
     [ArgumentCompleter(typeof(KvKeyCompleter))]
     [KeyTransformation]
     public string? SourcePrefix { get; set; }
@@ -42,7 +44,8 @@ public sealed class SyncKvKeyCommand : KeyFileCommandBase
 
     /// <summary>Applies exactly the differences that -OutPlan has saved in this file.</summary>
     [Parameter(Mandatory = true, ParameterSetName = ByPlan, ValueFromPipelineByPropertyName = true)]
-    [ValidateNotNullOrEmpty]
+    [AllowNull, AllowEmptyString]
+    [NotEmpty]
     public string? Plan { get; set; }
 
     /// <summary>Applies the plan only if it has this digest, which its review has shown.</summary>
@@ -57,7 +60,7 @@ public sealed class SyncKvKeyCommand : KeyFileCommandBase
     [Parameter(ParameterSetName = ByLiteralPath)]
     [Parameter(ParameterSetName = ByRow)]
     [Parameter(ParameterSetName = BySource)]
-    [ValidateNotNullOrEmpty]
+    [NotEmpty]
     public string? OutPlan { get; set; }
 
     /// <summary>The prefix to add to each key. Other keys are never changed.</summary>
@@ -97,10 +100,9 @@ public sealed class SyncKvKeyCommand : KeyFileCommandBase
     private protected override string? ConflictAdvice =>
         Plan is null ? null : "Save a new plan with Sync-KvKey -OutPlan, and review it.";
 
-    /// <inheritdoc/>
-    protected override void BeginProcessing()
+    private protected override void BeginCommand()
     {
-        base.BeginProcessing();
+        base.BeginCommand();
         if (MyInvocation.ExpectingInput)
         {
             _reading = Session;
@@ -130,8 +132,7 @@ public sealed class SyncKvKeyCommand : KeyFileCommandBase
         }
     }
 
-    /// <inheritdoc/>
-    protected override void ProcessRecord()
+    private protected override void ProcessItem()
     {
         if (ParameterSetName == ByRow)
         {
@@ -154,12 +155,11 @@ public sealed class SyncKvKeyCommand : KeyFileCommandBase
         }
         else
         {
-            base.ProcessRecord();
+            base.ProcessItem();
         }
     }
 
-    /// <inheritdoc/>
-    protected override void EndProcessing()
+    private protected override void EndCommand()
     {
         EndInput();
         if (Plan is not null)

@@ -19,6 +19,7 @@ public sealed class ConnectionNameAttribute : ArgumentTransformationAttribute
     public override object? Transform(EngineIntrinsics engineIntrinsics, object? inputData) =>
         KvValue.Plain(inputData) switch
         {
+            "" => null,
             string name when IsList => Find(name),
             string name => Find(name).OrderBy(static open => open == KvSession.Current?.Default).Last(),
             object[] items => items

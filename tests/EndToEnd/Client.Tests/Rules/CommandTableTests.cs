@@ -20,12 +20,8 @@ public sealed class CommandTableTests
         var cmdlets = shell.AddScript("Get-Command -Module Kv -CommandType Cmdlet").Invoke<CmdletInfo>();
         RequireListed("module", cmdlets.Where(Changes).Select(cmdlet => cmdlet.Name));
 
-        static bool Changes(CmdletInfo cmdlet)
-        {
-            var type = cmdlet.ImplementingType;
-            return type.GetCustomAttribute<CmdletAttribute>()!.SupportsShouldProcess
-                || (bool)type.GetProperty("IsWrite", Members)!.GetValue(Activator.CreateInstance(type))!;
-        }
+        static bool Changes(CmdletInfo cmdlet) =>
+            cmdlet.ImplementingType.GetCustomAttribute<CmdletAttribute>()!.SupportsShouldProcess;
     }
 
     [Fact]
