@@ -100,13 +100,14 @@ public sealed class KvClient : IKvClient, IAsyncDisposable, IDisposable
     /// <inheritdoc/>
     public async Task<long> PutAsync(string key, KvValue value, KvLease? lease, CancellationToken cancellationToken = default)
     {
-        var request = new PutRequest { Key = Ranges.Key(key), Value = value.Wire, Lease = lease?.Id ?? 0 };
+        PutRequest request =
+            new() { Key = Ranges.Key(key), Value = value.PlainFor(key), Lease = lease?.Id ?? 0 };
         return (await Core.SendAsync(request, cancellationToken).ConfigureAwait(false)).Header.Revision;
     }
 
     /// <inheritdoc/>
     public async Task<long> PutAsync(string key, KvValue value, TimeSpan timeToLive, CancellationToken cancellationToken = default) =>
-        (await Expiry(key, timeToLive).PutAsync(value.Wire, cancellationToken).ConfigureAwait(false))
+        (await Expiry(key, timeToLive).PutAsync(value.PlainFor(key), cancellationToken).ConfigureAwait(false))
             .Header.Revision;
 
     /// <inheritdoc/>
@@ -310,7 +311,10 @@ public sealed class KvClient : IKvClient, IAsyncDisposable, IDisposable
         string name, KvValue value, CancellationToken cancellationToken = default)
     {
         var wait =
-            new LockWait(Queue(name), value.Wire, _lockSeconds, Durations.Forever) { IsElection = true };
+            new LockWait(Queue(name), value.PlainFor(name), _lockSeconds, Durations.Forever)
+            {
+                IsElection = true,
+            };
         return await RequireAsync(wait, cancellationToken).ConfigureAwait(false);
     }
 

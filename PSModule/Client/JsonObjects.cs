@@ -28,7 +28,7 @@ internal static class JsonObjects
     /// <exception cref="JsonException">The text is not a single JSON value.</exception>
     public static object? Parse(string text)
     {
-        // Without -AsJson, a boolean is stored as True or False, and scripts compare with that text.
+        // PowerShell's text for a boolean is True or False, and stored values have that spelling.
         if (bool.TryParse(text, out var flag))
         {
             return flag;

@@ -32,7 +32,7 @@ internal sealed record KeyWrite(byte[] Key, byte[] Value, string? SecretType = n
 
         var bytes = KvValue.Write(value, asJson, depth);
         var isText = asJson || (plain is not byte && KvValue.Text(plain) is not null);
-        return isSecret ? Secret(key, bytes, isText) : new(key, bytes);
+        return isSecret ? Secret(key, bytes, isText) : new(key, KvValue.RequirePlain(key, bytes));
     }
 
     /// <summary>Stores the secrets among the writes, and returns a put for each write. No key

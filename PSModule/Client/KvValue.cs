@@ -38,6 +38,13 @@ internal static class KvValue
         };
     }
 
+    /// <summary>Returns a value that comes from a file or a script.</summary>
+    /// <exception cref="KvValueException">The value is a reference to a secret.</exception>
+    public static byte[] RequirePlain(byte[] key, byte[] value) => SecretValues.IsReference(value)
+        ? throw new KvValueException(
+            KvErrorId.KeyIsSecret, ErrorCategory.InvalidData, SecretValues.ReferenceRefusal(key))
+        : value;
+
     /// <summary>Converts stored bytes to the form that the cmdlet's switches select.</summary>
     /// <exception cref="KvValueException">JSON was requested, but the value is not valid JSON.</exception>
     public static object? Read(byte[] bytes, ValueForm form, string key)
@@ -77,8 +84,10 @@ internal static class KvValue
     public static string? Text(object? plain) => plain switch
     {
         string text => text,
-        char or bool or Enum or Version => plain.ToString(),
-        SwitchParameter flag => flag.IsPresent.ToString(),
+        true => "true",
+        false => "false",
+        SwitchParameter flag => Text(flag.IsPresent),
+        char or Enum or Version => plain.ToString(),
         DateTime or DateTimeOffset => ((IFormattable)plain).ToString("o", CultureInfo.InvariantCulture),
         float or double => ((IFormattable)plain).ToString("R", CultureInfo.InvariantCulture),
         Uri address => address.OriginalString,

@@ -13,9 +13,8 @@ internal static class ScriptEnd
     public static ErrorRecord Explain(ErrorRecord error, string wayOut)
     {
         var text = error.ToString().TrimEnd();
-        var isComplete = text.EndsWith(".", StringComparison.Ordinal) || text.Contains("\n");
-        var separator = text.Contains("\n") ? "\n" : " ";
-        error.ErrorDetails = new(text + (isComplete ? "" : ".") + separator + wayOut)
+        var start = text.Contains("\n") ? $"{text}\n" : $"{text.TrimEnd('.')}. ";
+        error.ErrorDetails = new(start + wayOut)
         {
             RecommendedAction = error.ErrorDetails?.RecommendedAction,
         };

@@ -12,6 +12,7 @@ public sealed class KvChange : KvRow
     {
         Type = type;
         Previous = previous is null ? null : new KvKey(previous, form);
+        PreviousValue = Previous?.Secret?.Cover(this, nameof(PreviousValue)) ?? Previous?.Value;
     }
 
     internal KvChange(WatchEvent change, ValueForm form)
@@ -32,7 +33,7 @@ public sealed class KvChange : KvRow
     public override bool? IsSecret => base.IsSecret ?? Previous?.IsSecret;
 
     /// <summary>The value before the change, or null.</summary>
-    public object? PreviousValue => Previous?.Value;
+    public object? PreviousValue { get; }
 
     /// <summary>The value before the change, formatted for tables.</summary>
     public string PreviousValueText => Previous?.ValueText ?? string.Empty;
@@ -64,7 +65,7 @@ public sealed class KvChange : KvRow
     /// <summary>True if this write created the key.</summary>
     public bool IsCreate => Type == KvChangeType.Put && CreateRevision == ModRevision;
 
-    private protected override IEnumerable<KvClusterItem?> Parts => [.. base.Parts, Previous];
+    private protected override IEnumerable<KvClusterItem?> Parts => [Previous];
 
     /// <summary>For example "Put job/1 @12".</summary>
     public override string ToString() => System.FormattableString.Invariant($"{Type} {Key} @{ModRevision}");

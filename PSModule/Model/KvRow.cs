@@ -18,9 +18,8 @@ public abstract class KvRow : KvClusterItem
         _row = row;
         Key = KvText.Decode(row.Key);
         HasValue = form != ValueForm.None;
-        Value = HasValue && SecretValues.IsReference(row.Value)
-            ? new KvSecretValue(row)
-            : KvValue.Read(row.Value, form, Key);
+        Secret = HasValue && SecretValues.IsReference(row.Value) ? new(this) : null;
+        Value = Secret is null ? KvValue.Read(row.Value, form, Key) : Secret.Cover(this, nameof(Value));
     }
 
     /// <summary>The key as text. Bytes that are not valid UTF-8 become lone surrogates, so the text still identifies the key
@@ -33,7 +32,7 @@ public abstract class KvRow : KvClusterItem
 
     /// <summary>True if the key is a secret; null if its value was not read, which alone shows
     /// that.</summary>
-    public virtual bool? IsSecret => HasValue ? Value is KvSecretValue : null;
+    public virtual bool? IsSecret => HasValue ? Secret is not null : null;
 
     /// <summary>The revision at which the key was created; 0 for a deletion.</summary>
     public long CreateRevision => _row.CreateRevision;
@@ -51,7 +50,7 @@ public abstract class KvRow : KvClusterItem
     public string HexLeaseId => LeaseId == 0 ? string.Empty : LeaseId.ToString("x16", CultureInfo.InvariantCulture);
 
     /// <summary>The size of the value in bytes; 0 for a secret.</summary>
-    public int ValueSize => Value is KvSecretValue ? 0 : _row.Value.Length;
+    public int ValueSize => Secret is null ? _row.Value.Length : 0;
 
     /// <summary>The key on one line without control characters, for tables.</summary>
     public string KeyText => Printable.Line(Key);
@@ -70,12 +69,15 @@ public abstract class KvRow : KvClusterItem
     internal bool IsMasked { get; init; }
 
     /// <summary>The text that is shown instead of the value; null to show the value.</summary>
-    internal string? Mask => Value switch
+    internal string? Mask => this switch
     {
-        KvSecretValue => KvSecretValue.Placeholder,
-        _ when IsMasked => SecretNames.Mask,
+        { Secret: not null } => KvSecretValue.Placeholder,
+        { IsMasked: true } => SecretNames.Mask,
         _ => null,
     };
+
+    /// <summary>What scripts get as the value of a secret; null for any other key.</summary>
+    internal KvSecretValue? Secret { get; }
 
     internal byte[] RawKey => _row.Key;
 
@@ -99,8 +101,6 @@ public abstract class KvRow : KvClusterItem
 
     internal bool HasValue { get; }
 
-    private protected override IEnumerable<KvClusterItem?> Parts => [Value as KvSecretValue];
-
     /// <summary>The value from this character on, formatted for tables.</summary>
     internal string Excerpt(int start, Func<string, string> format)
     {
@@ -115,8 +115,7 @@ public abstract class KvRow : KvClusterItem
 
     /// <summary>The exact bytes of the value.</summary>
     /// <exception cref="KvValueException">The key is a secret.</exception>
-    public byte[] GetValueBytes() =>
-        Value is IHiddenValue secret ? throw secret.Refusal() : (byte[])_row.Value.Clone();
+    public byte[] GetValueBytes() => Secret is null ? (byte[])_row.Value.Clone() : throw Secret.Refusal();
 
     /// <summary>The key, or for an item of a drive its path.</summary>
     public override string ToString() => Text?.Invoke() ?? AsName(Key);

@@ -35,7 +35,7 @@ public sealed partial class KvStoreProvider
                 EndScript(refusal);
             }
 
-            WriteError(refusal);
+            Fail(refusal);
             return null;
         }
 
@@ -102,10 +102,11 @@ public sealed partial class KvStoreProvider
         {
             var before = row?.Value ?? [];
             byte[] between = isLine && before.Length > 0 && before[before.Length - 1] != '\n' ? [(byte)'\n'] : [];
+            var value = KvValue.RequirePlain(key, [.. before, .. between, .. added]);
             var request = new TxnRequest
             {
                 Compare = [Compare.ModifiedAt(key, row?.ModRevision ?? 0)],
-                Success = [new RequestOp { Put = new PutRequest { Key = key, Value = [.. before, .. between, .. added], Lease = row?.Lease ?? 0 } }],
+                Success = [new RequestOp { Put = new PutRequest { Key = key, Value = value, Lease = row?.Lease ?? 0 } }],
                 Failure = [new RequestOp { Range = new RangeRequest { Key = key } }],
             };
             var answer = Send(item, (client, call) => client.TxnAsync(request, call));

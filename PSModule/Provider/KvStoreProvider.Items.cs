@@ -100,6 +100,7 @@ public sealed partial class KvStoreProvider
     private KeyValue Put(ItemPath item, byte[] value, bool mustBeNew)
     {
         var key = item.MayBeKey ? item.Key : throw NotAKey(item);
+        KvValue.RequirePlain(key, value);
         var read = new RequestOp { Range = new RangeRequest { Key = key } };
         var request = !mustBeNew ? TxnRequest.KeepingLease(key, value, read) : new TxnRequest
         {

@@ -48,7 +48,8 @@ internal sealed class PrefixChanges(ClusterClient client, KvChangeOptions? optio
         var folder = Folder(prefix);
         ArgumentOutOfRangeException.ThrowIfZero(values.Count, nameof(values));
         var rows = values
-            .Select(one => new KeyValue { Key = Ranges.Key(prefix + one.Key), Value = one.Value.Wire })
+            .Select(one => (Key: prefix + one.Key, one.Value))
+            .Select(one => new KeyValue { Key = Ranges.Key(one.Key), Value = one.Value.PlainFor(one.Key) })
             .OrderBy(row => row.Key, KeyBytes.Order);
         return WriteAsync(new SyncIntent([.. rows]) { Folder = folder, Deletes = true });
     }

@@ -42,7 +42,10 @@ public sealed class KvTransaction
 
     /// <summary>Writes a key, which ends with the lease if there is one.</summary>
     public KvTransaction Put(string key, KvValue value, KvLease? lease = null) =>
-        Add(new() { Put = new() { Key = Ranges.Key(key), Value = value.Wire, Lease = lease?.Id ?? 0 } });
+        Add(new()
+        {
+            Put = new() { Key = Ranges.Key(key), Value = value.PlainFor(key), Lease = lease?.Id ?? 0 },
+        });
 
     /// <summary>Writes text as a secret, which ends with the lease if there is one.</summary>
     public KvTransaction PutSecret(string key, string text, KvLease? lease = null) =>
@@ -84,7 +87,7 @@ public sealed class KvTransaction
 
     /// <summary>Writes a key that must exist, and keeps its lease.</summary>
     internal KvTransaction Update(string key, KvValue value) =>
-        Add(new() { Put = new() { Key = Ranges.Key(key), Value = value.Wire, IgnoreLease = true } });
+        Add(new() { Put = new() { Key = Ranges.Key(key), Value = value.PlainFor(key), IgnoreLease = true } });
 
     /// <summary>Whether a transaction exceeds etcd's default limits, but has the form of a change.</summary>
     private static bool IsLargeChange(TxnRequest request) =>

@@ -74,6 +74,12 @@ public readonly struct KvValue : IEquatable<KvValue>
     [RequiresDynamicCode(Reflection)]
     public T? ReadJson<T>(JsonSerializerOptions options) => JsonSerializer.Deserialize<T>(JsonText, options);
 
+    /// <summary>Returns the bytes for a write that is not that of a secret.</summary>
+    /// <exception cref="ArgumentException">The value is a reference to a secret.</exception>
+    internal byte[] PlainFor(string key) => SecretValues.IsReference(Wire)
+        ? throw new ArgumentException(KeyText.Printable(SecretValues.ReferenceRefusal(KvText.Encode(key))))
+        : Wire;
+
     /// <summary>Decodes the value as UTF-8.</summary>
     public override string ToString() => Encoding.UTF8.GetString(Wire);
 

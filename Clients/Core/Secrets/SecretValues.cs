@@ -23,6 +23,12 @@ internal static class SecretValues
     /// <summary>The vault adds the name of a .NET type, as in "text:String".</summary>
     public static bool IsText(string type) => type.StartsWith(Text, StringComparison.Ordinal);
 
+    /// <summary>Returns why a value that a user has supplied must not be written. The cluster would make the
+    /// key a copy of another key's secret, with the rights of whoever deploys that value.</summary>
+    public static string ReferenceRefusal(byte[] key) =>
+        $"The value for '{KvText.Decode(key)}' is a reference to a secret, which Kv does not accept as text. "
+        + "To duplicate a secret, copy its key, for example with Copy-KvKey.";
+
     /// <summary>No version has an id of only zeros, so the cluster treats that value as plain.</summary>
     public static bool IsReference(byte[]? value) =>
         value?.Length == Prefix.Length + IdDigits

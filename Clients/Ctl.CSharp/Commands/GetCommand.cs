@@ -87,6 +87,7 @@ internal sealed class GetCommand : CtlCommand
         var response = run.Get(_stream)
             ? await StreamAsync(run, connection, request)
             : await connection.ReadAsync(Rpc.Range, request);
+        RefuseSecrets(run, response);
         if (run.Get(_raw))
         {
             PrintRaw(run, response);
@@ -116,6 +117,7 @@ internal sealed class GetCommand : CtlCommand
                     rest.MergeFrom(part.RangeResponse);
                     if (printsParts && rest.Kvs.Count > 0)
                     {
+                        RefuseSecrets(run, rest);
                         hasPrinted = true;
                         run.Print(KeyReplies.Of(rest, !run.Get(_valueOnly)));
                         rest.Kvs.Clear();
@@ -133,6 +135,19 @@ internal sealed class GetCommand : CtlCommand
             }
 
             return rest;
+        }
+    }
+
+    /// <summary>A script that asks only for values would take a secret's reference for the password.</summary>
+    private void RefuseSecrets(Invocation run, RangeResponse response)
+    {
+        var printsValues = run.Get(_raw) || (run.Get(_valueOnly) && !ProgramName.IsEtcdctl);
+        if (printsValues && response.Kvs.FirstOrDefault(row => SecretReferences.Contains(row.Value)) is { } secret)
+        {
+            throw new CtlException(
+                ExitCode.Error,
+                $"the key '{KeyText.Printable(secret.Key.ToCore())}' is a secret: read it with "
+                + "\"kvctl secret get\", or with Get-KvSecret in PowerShell");
         }
     }
 

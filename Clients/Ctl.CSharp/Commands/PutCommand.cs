@@ -45,6 +45,12 @@ internal sealed class PutCommand : CtlCommand
             value = words.Length > 1 ? RawText.Encode(words[1]) : ReadValue(run);
         }
 
+        if (SecretReferences.Contains(value) && !ProgramName.IsEtcdctl)
+        {
+            var refusal = SecretValues.ReferenceRefusal(KvText.Encode(words[0]));
+            throw new CtlException(ExitCode.Error, KeyText.Printable(refusal));
+        }
+
         return new PutRequest
         {
             Key = RawText.Encode(words[0]),

@@ -44,6 +44,10 @@ internal sealed class ChangeOrder
     /// value.</summary>
     public string? SecretType { get; set; }
 
+    /// <summary>Whether <see cref="Value"/> comes from the key's history, so that it may be the reference of
+    /// a secret.</summary>
+    public bool IsEarlierValue { get; set; }
+
     public long Lease { get; set; }
 
     /// <summary>The expected revision of a single key; 0 if the key must not exist.</summary>

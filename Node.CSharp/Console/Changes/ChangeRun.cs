@@ -197,7 +197,12 @@ internal sealed class ChangeRun : IDisposable
 
         var key = Required(_order.Key);
         var before = new KeyValue { Key = key, ModRevision = _order.ModRevision };
-        var after = _order.Value is { } value ? _secrets.RowOf(key, value, _order.SecretType) : null;
+        var after = _order.Value switch
+        {
+            null => null,
+            var earlier when _order.IsEarlierValue => new KeyValue { Key = key, Value = earlier },
+            var typed => _secrets.RowOf(key, typed, _order.SecretType),
+        };
         after?.Lease = _order.Lease;
         // The editor writes what an ordinary put could write.
         return new([new(before, after)]) { AllowsLarge = true };

@@ -13,6 +13,12 @@ internal sealed class OrderedSecrets
     /// <param name="type">Null for a plain value.</param>
     public KeyValue RowOf(byte[] key, byte[] value, string? type)
     {
+        if (type is null && SecretValues.IsReference(value))
+        {
+            var refusal = SecretValues.ReferenceRefusal(key);
+            throw new ChangeException(new(FailureKind.Invalid, RpcCode.InvalidArgument, refusal));
+        }
+
         if (type is null)
         {
             return new() { Key = key, Value = value };

@@ -169,7 +169,7 @@ export async function restoreKey(key, old, signal) {
     results: now && [make('h3', null, 'From now to afterwards'), showChanges(now.value, old.value)],
     warning: () => old.lease !== '0' && lease === '0' ? 'This value had a lease, but the restored key will never expire.' : null,
     lines: comment => putLines(key, old.value, lease, modRevision, comment),
-    act: (closed, comment) => write(writing(key, old.value, lease, modRevision), comment),
+    act: (closed, comment) => write({ ...writing(key, old.value, lease, modRevision), isEarlierValue: true }, comment),
     hasComment: true,
     done: 'Value restored.',
     button: 'Restore',

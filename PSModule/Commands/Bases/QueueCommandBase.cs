@@ -70,6 +70,7 @@ public abstract class QueueCommandBase : KvConnectedCommandBase
     /// <param name="lease">The user's lease, or 0 for a new one that this session renews.</param>
     private protected Claim Acquire(string name, byte[] value, bool isElection, long lease = 0)
     {
+        KvValue.RequirePlain(KvText.Encode(name), value);
         var wait = new LockWait(Used.Client.Queue(name), value, Durations.WholeSeconds(TimeToLive), WaitTime)
         {
             IsElection = isElection,

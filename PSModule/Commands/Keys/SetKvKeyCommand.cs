@@ -273,6 +273,7 @@ public sealed class SetKvKeyCommand : KvConnectedCommandBase, ICommented
 
         if (Value.BaseObject is not string && Value.Properties["Value"] is { } member)
         {
+            SavedRows.RequireValue(Value, Key!);
             RefuseDroppedProperties(Value);
             return member.Value is string text ? FormulaEscape.RemoveFromValue(text, EscapeMark) : member.Value;
         }

@@ -100,7 +100,7 @@ public sealed class UpdateKvKeyCommand : KvConnectedCommandBase, ICommented
                 throw KvValueException.Secret(Key, "Use Get-KvSecret, and Set-KvKey -IfModRevision.");
             }
 
-            var value = Compute(current);
+            var value = KvValue.RequirePlain(read.Key, Compute(current));
             if (AsJson && current is not null)
             {
                 var (before, after) = (KvText.Decode(current.Value), KvText.Decode(value));

@@ -109,7 +109,7 @@ public sealed class WaitKvKeyCommand : KvStreamingCommandBase
         var isMet = ParameterSetName switch
         {
             "Absent" when Absent => key is null,
-            "Value" when key?.Value is IHiddenValue secret => throw secret.Refusal(),
+            "Value" when key?.Secret is { } secret => throw secret.Refusal(),
             "Value" => key is not null && string.Equals((string?)key.Value, Value, StringComparison.Ordinal),
             "Condition" => key is not null && LanguagePrimitives.IsTrue(Condition!.InvokeWithContext(
                 null, [new PSVariable("_", key)], key).LastOrDefault()),

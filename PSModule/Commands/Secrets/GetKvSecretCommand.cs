@@ -56,7 +56,7 @@ public sealed class GetKvSecretCommand : KvConnectedCommandBase
 
     private StoredSecret Read(string key)
     {
-        if (PipedItem is not KvRow { Value: KvSecretValue } piped || piped.Key != key)
+        if (PipedItem is not KvRow { Secret: not null } piped || piped.Key != key)
         {
             return Send((client, call) => new SecretClient(client.Core, call).ReadAsync(KvText.Encode(key)));
         }

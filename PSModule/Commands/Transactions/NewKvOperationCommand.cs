@@ -2,6 +2,7 @@ using System.Linq;
 using System.Management.Automation;
 using Kv.PowerShell.Client;
 using Kv.PowerShell.Errors;
+using Kv.PowerShell.Local;
 using Kv.PowerShell.Model;
 
 namespace Kv.PowerShell.Commands;
@@ -11,6 +12,8 @@ namespace Kv.PowerShell.Commands;
 [OutputType(typeof(KvOperation))]
 public sealed class NewKvOperationCommand : KvCommandBase
 {
+    private bool _isValueTyped;
+
     /// <summary>The type of the operation: Get, Put or Remove.</summary>
     [Parameter(Mandatory = true, Position = 0)]
     [UnsetTransformation((KvOperationType)(-1))]
@@ -53,7 +56,7 @@ public sealed class NewKvOperationCommand : KvCommandBase
 
     private protected override void BeginCommand()
     {
-        base.BeginCommand();
+        _isValueTyped = MyInvocation.BoundParameters.ContainsKey(nameof(Value));
 
         // Piped keys are not bound yet. Their values and leases are not arguments of the user.
         string[] ofPut = [nameof(Value), nameof(LeaseId), nameof(AsJson), nameof(Secret)];
@@ -80,6 +83,7 @@ public sealed class NewKvOperationCommand : KvCommandBase
                     ErrorCategory.InvalidArgument, Prefix ? "Put writes one key; -Prefix is for Get and Remove." : "Put needs -Value.");
             }
 
+            SavedRows.RequireValue(isPut && !_isValueTyped ? Engine.PipedItem(this) : null, Key);
             var keys = Prefix ? KeyRange.UserPrefix(Key, !MyInvocation.ExpectingInput) : KeyRange.Single(Key);
             var write = isPut ? KeyWrite.Of(keys.Start, Value, Secret, AsJson, KvValue.DepthDefault) : null;
             var operation =

@@ -93,7 +93,7 @@ internal static class TransactionText
             ("put", 3, false) => new KvOperation(
                 KvOperationType.Put,
                 KeyRange.Single(words[1]),
-                new(KvText.Encode(words[1]), KvText.Encode(words[2]))),
+                KeyWrite.Of(KvText.Encode(words[1]), words[2], isSecret: false, asJson: false, depth: 0)),
             ("get" or "del", 2, true) =>
                 new KvOperation(TypeOf(verb), KeyRange.UserPrefix(words[1])),
             ("get" or "del", 2, false) => new KvOperation(TypeOf(verb), KeyRange.Single(words[1])),

@@ -65,7 +65,8 @@ internal sealed class KeyFile(string path, KvFileFormat format, string separator
         foreach (var row in file.ReadRows(text))
         {
             hasWarned = hasWarned || WarnsOfLock(new() { Key = row.Key, Value = row.Value }, warn);
-            yield return new(row.Key, row.Value, row.SecretType);
+            var value = row.SecretType is null ? KvValue.RequirePlain(row.Key, row.Value) : row.Value;
+            yield return new(row.Key, value, row.SecretType);
         }
     }
 
@@ -80,6 +81,13 @@ internal sealed class KeyFile(string path, KvFileFormat format, string separator
 
         var entries = Parse(warn);
         var values = entries.FindAll(static entry => entry.Value is not null);
+        if (values.Find(static entry => SecretValues.IsReference(entry.Value)) is { } copy)
+        {
+            var place = copy.Line > 0 ? $"{path}, line {copy.Line}" : path;
+            var message = $"{place}: {SecretValues.ReferenceRefusal(KvText.Encode(copy.Key))}";
+            throw new KvValueException(KvErrorId.KeyIsSecret, ErrorCategory.InvalidData, message);
+        }
+
         _ = values.Exists(entry => WarnsOfLock(FileEntry.Row(entry.Key, entry.Value!), warn));
         if (values.Find(static entry => entry.Key.Length == 0) is { } nameless)
         {

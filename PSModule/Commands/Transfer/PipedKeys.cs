@@ -33,7 +33,7 @@ internal sealed class PipedKeys
             throw KvValueException.InvalidArgument($"The key '{key.KeyText}' was piped with two values.");
         }
 
-        var value = key.Value is KvSecretValue secret ? secret.ReferenceFor(destination) : key.RawValue;
+        var value = key.Secret?.ReferenceFor(destination) ?? key.RawValue;
         _rows[key.Key] = new() { Key = key.RawKey, Value = value };
     }
 }
