@@ -106,7 +106,7 @@ public interface IKvClient
         CancellationToken cancellationToken = default);
 
     /// <summary>Reverts a whole change as one new revision, and returns the changes. It throws
-    /// <see cref="KvConflictException"/> if any of its keys has changed since.</summary>
+    /// <see cref="KvConflictException"/> unless its keys have the values that the change left.</summary>
     Task<IReadOnlyList<KvChange>> UndoAsync(
         KvChangeSet change, KvChangeOptions? options = null,
         CancellationToken cancellationToken = default);

@@ -66,7 +66,8 @@ internal sealed class KeyQueries(
         "api/search" => ServeAsync(
             context, KeyQueriesJson.Default.SearchQuery, SearchAsync, KeyQueriesJson.Default.FolderAnswer),
         "api/changes" => ServeAsync(
-            context, KeyQueriesJson.Default.ChangesQuery, Changes, KeyQueriesJson.Default.ChangesAnswer),
+            context, KeyQueriesJson.Default.ChangesQuery, ChangesAsync,
+            KeyQueriesJson.Default.ChangesAnswer),
         "api/history" => ServeAsync(
             context, KeyQueriesJson.Default.HistoryQuery, HistoryAsync,
             KeyQueriesJson.Default.HistoryAnswer),
@@ -228,8 +229,9 @@ internal sealed class KeyQueries(
         return AnswerOf(state, items, default);
     }
 
-    private ChangesAnswer Changes(ChangesQuery query, Caller caller)
+    private async ValueTask<ChangesAnswer> ChangesAsync(ChangesQuery query, Caller caller, CallToken token)
     {
+        using var memory = await loader.BeginStreamAsync(ResponseLoader.ScanBytes, recipient: null, token);
         var state = store.State;
         var readable = Readable(state, caller, query);
         StoreErrors.ThrowIfAny(
@@ -238,10 +240,11 @@ internal sealed class KeyQueries(
             : StoreError.None);
 
         List<ChangedKey> changes = [];
+        var comparedBytes = 0L;
         var rows = state.RowsFrom(Math.Max(query.From + 1, query.Next), query.NextChange);
         foreach (var (seen, row) in rows.TakeWhile(row => row.ModRevision <= query.To).Index())
         {
-            if (changes.Count >= ChangesMax || seen >= RowsMax)
+            if (changes.Count >= ChangesMax || seen >= RowsMax || comparedBytes >= SearchedBytesMax)
             {
                 return new ChangesAnswer(changes, row.ModRevision, row.SubRevision);
             }
@@ -251,13 +254,32 @@ internal sealed class KeyQueries(
                 && state.Get(row.Key, query.To) is var after
                 && (after?.ModRevision ?? row.ModRevision) == row.ModRevision
                 && state.Get(row.Key, query.From) is var before
-                && (before is not null || after is not null))
+                && await DiffersAsync(before, after))
             {
                 changes.Add(new ChangedKey(row.Key.ToArray(), RowFacts.Of(before), RowFacts.Of(after)));
             }
         }
 
         return new ChangesAnswer(changes, Next: null, NextChange: 0);
+
+        // A restore writes the earlier values again, and the keys must then compare as equal.
+        async ValueTask<bool> DiffersAsync(Row? before, Row? after)
+        {
+            if (before is null || after is null)
+            {
+                return (before ?? after) is not null;
+            }
+
+            if (before.Lease != after.Lease || before.ValueLength != after.ValueLength)
+            {
+                return true;
+            }
+
+            comparedBytes += 2L * after.ValueLength;
+            var earlier = await store.Values.ReadAsync(before, token);
+            var later = await store.Values.ReadAsync(after, token);
+            return !earlier.Span.SequenceEqual(later.Span);
+        }
     }
 
     /// <summary>Finds the leases with a key that contains a text, ignoring case.</summary>

@@ -27,8 +27,10 @@ internal static class ClientError
             FailureKind.Refused when last is null =>
                 ServerError.ToException((KvStatusCode)failure.Code, Sentence(message), endpoint: null),
             FailureKind.Conflict or FailureKind.KeyExists or FailureKind.NeedsRemoval
-                or FailureKind.NeedsForce =>
+                or FailureKind.NeedsForce or FailureKind.NeedsTakeover =>
                 new KvValueException(KvErrorId.Conflict, ErrorCategory.InvalidOperation, message),
+            FailureKind.NeedsSecretChoice =>
+                new KvValueException(KvErrorId.KeyIsSecret, ErrorCategory.InvalidOperation, message),
             FailureKind.KeyNotFound when failure.Request is byte[] key => KeyAdvice.NotFound(key),
             FailureKind.KeyNotFound => new KvNotFoundException(KvErrorId.KeyNotFound, message),
             FailureKind.Invalid => KvValueException.InvalidArgument(message),

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Runtime.CompilerServices;
 using Kv.PowerShell.Client;
 using Kv.PowerShell.Errors;
 
@@ -59,6 +60,10 @@ public sealed class KvChangeSet : KvClusterItem
 
     /// <summary>The key or range whose changes were listed.</summary>
     internal RangeRequest Listed { get; }
+
+    /// <summary>The number of changes that Get-KvChange has listed; 0 until it has reached the oldest
+    /// one.</summary>
+    internal StrongBox<int>? ListedCount { get; init; }
 
     private protected override IEnumerable<KvClusterItem?> Parts => Changes;
 

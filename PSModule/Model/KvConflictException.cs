@@ -47,6 +47,13 @@ public sealed class KvConflictException : KvException
             case FailureKind.NeedsForce:
                 const string Force = "To undo it anyway, add -Force. To go back in time, use Restore-KvKey.";
                 return new KvConflictException($"{failure.Message} {outcome} {Force}", null);
+            case FailureKind.NeedsTakeover:
+                const string Takeover = "Remove the key from the files, or export them with "
+                    + "-IncludeLeased:$false. To make the key permanent, add -IncludeLeased.";
+                return new KvConflictException($"{failure.Message} {outcome} {Takeover}", current);
+            case FailureKind.NeedsSecretChoice:
+                failure.Advice = $"{outcome} To also restore the secrets, add -IncludeSecrets.";
+                return failure;
             case FailureKind.TooLarge:
                 failure.Advice = $"{outcome} {splitting}";
                 return failure;

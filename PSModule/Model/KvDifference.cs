@@ -98,6 +98,6 @@ public enum KvDifferenceType
     /// <summary>The key exists only at the first revision.</summary>
     Removed,
 
-    /// <summary>The key was written in between.</summary>
+    /// <summary>The key has another value or lease.</summary>
     Changed,
 }

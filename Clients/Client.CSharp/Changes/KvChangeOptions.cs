@@ -9,6 +9,17 @@ public sealed record KvChangeOptions
     /// <summary>Whether a copy or a rename replaces the keys at its destination.</summary>
     public bool Overwrite { get; init; }
 
+    /// <summary>Whether a sync replaces expiring keys, which then become permanent.</summary>
+    public bool OverwriteExpiring { get; init; }
+
+    /// <summary>Whether a restore also restores secrets, and removes newer ones. A restore that would change
+    /// a secret needs this option or <see cref="ExcludeSecrets"/>.</summary>
+    public bool IncludeSecrets { get; init; }
+
+    /// <summary>Whether a restore leaves the keys as they are that are secrets, or were secrets in the
+    /// earlier state.</summary>
+    public bool ExcludeSecrets { get; init; }
+
     /// <summary>Whether an undo also reverts an undo, or a change that reaches beyond the listed
     /// prefix.</summary>
     public bool Force { get; init; }

@@ -51,14 +51,27 @@ internal sealed class PrefixChanges(ClusterClient client, KvChangeOptions? optio
             .Select(one => (Key: prefix + one.Key, one.Value))
             .Select(one => new KeyValue { Key = Ranges.Key(one.Key), Value = one.Value.PlainFor(one.Key) })
             .OrderBy(row => row.Key, KeyBytes.Order);
-        return WriteAsync(new SyncIntent([.. rows]) { Folder = folder, Deletes = true });
+        return WriteAsync(new SyncIntent([.. rows])
+        {
+            Folder = folder,
+            Deletes = true,
+            TakesOverExpiring = options is { OverwriteExpiring: true },
+        });
     }
 
     public Task<IReadOnlyList<KvChange>> RestoreAsync(string prefix, long revision)
     {
         var range = KeyBytes.PrefixRange(Folder(prefix));
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(revision);
-        return WriteAsync(new RestoreIntent(range, revision));
+        var secrets = options switch
+        {
+            { IncludeSecrets: true, ExcludeSecrets: true } =>
+                throw new ArgumentException("IncludeSecrets and ExcludeSecrets cannot be used together"),
+            { IncludeSecrets: true } => SecretChoice.Include,
+            { ExcludeSecrets: true } => SecretChoice.Exclude,
+            _ => SecretChoice.None,
+        };
+        return WriteAsync(new RestoreIntent(range, revision) { Secrets = secrets });
     }
 
     public Task<IReadOnlyList<KvChange>> UndoAsync(KvChangeSet change) =>

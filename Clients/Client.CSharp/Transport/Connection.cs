@@ -118,6 +118,10 @@ internal sealed class Connection : IDisposable
                 new KvConflictException(KeyText.Printable(message)),
             FailureKind.NeedsForce => new KvConflictException(
                 $"{KeyText.Printable(message)} To undo it anyway, set KvChangeOptions.Force."),
+            FailureKind.NeedsSecretChoice => new KvConflictException(
+                $"{KeyText.Printable(message)} Set KvChangeOptions.IncludeSecrets or ExcludeSecrets."),
+            FailureKind.NeedsTakeover => new KvConflictException(
+                $"{KeyText.Printable(message)} Leave the key out, or set KvChangeOptions.OverwriteExpiring."),
             FailureKind.NeedsLarge => new(
                 $"{message} To allow several revisions, set KvChangeOptions.IsNonAtomic, or split the "
                 + "transaction. If all watchers of these keys accept larger messages, use AllowLarge of "

@@ -42,6 +42,13 @@ internal enum FailureKind
     /// <summary>An undo may do something else than the user expects, unless it is forced.</summary>
     NeedsForce,
 
+    /// <summary>A restore would change a secret, and the user has neither included nor excluded
+    /// secrets.</summary>
+    NeedsSecretChoice,
+
+    /// <summary>An import or a sync would make an expiring key permanent. The request is that key.</summary>
+    NeedsTakeover,
+
     /// <summary>A change names a key that it must not write.</summary>
     Invalid,
 

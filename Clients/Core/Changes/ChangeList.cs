@@ -8,6 +8,10 @@ internal sealed class ChangeList(ClusterClient client, ChangeListRequest request
 {
     private const int RevisionsMax = 1024;
 
+    /// <summary>How far to look for the rest of a command, so that a busy history does not slow down a
+    /// restore.</summary>
+    private const int CommandSpanMax = 100_000;
+
     /// <summary>Most callers need only the newest change, which may be large.</summary>
     private ChangeListRequest? _next = request with { Limit = 1 };
     private ulong? _cluster;
@@ -91,24 +95,48 @@ internal sealed class ChangeList(ClusterClient client, ChangeListRequest request
     {
         ChangeListRequest read =
             new() { Key = range.Key, RangeEnd = range.RangeEnd, MinRevision = after + 1, KeysOnly = true };
-        var list = new ChangeList(client, read);
-        try
-        {
-            while (await list.NextRevisionsAsync(call).ConfigureAwait(false) is { } revisions)
-            {
-                var keys = revisions.SelectMany(one => one.Events, (_, one) => one.Kv.Key);
-                if (keys.FirstOrDefault(isSelected) is { } key)
-                {
-                    return key;
-                }
-            }
+        byte[]? found = null;
+        await ScanAsync(
+            client, read, call,
+            change => found ??= change.Events.Select(one => one.Kv.Key).FirstOrDefault(isSelected))
+            .ConfigureAwait(false);
+        return found;
+    }
 
-            return null;
-        }
-        catch (Exception problem) when (problem.Is(FailureKind.Unsupported))
+    /// <summary>Returns the revisions of a command that has begun by a revision, and has changed keys of a
+    /// range after it; null if there is none. For a folder, the command must also have changed it before.
+    /// A single key may be one of many that a pipeline selects.</summary>
+    public static async Task<(long First, long Last)?> FindCommandAroundAsync(
+        ClusterClient client, RangeRequest range, long revision, Call call)
+    {
+        ChangeListRequest read = new()
         {
-            return null;
+            Key = range.Key,
+            RangeEnd = range.RangeEnd,
+            MinRevision = revision + 1,
+            MaxRevision = revision + CommandSpanMax,
+            KeysOnly = true,
+        };
+        Dictionary<(long First, string User, string Principal), long> lastRevisions = [];
+        await ScanAsync(client, read, call, later =>
+        {
+            if (later.FirstRevision <= revision && !lastRevisions.ContainsKey(CommandOf(later)))
+            {
+                lastRevisions[CommandOf(later)] = later.Revision;
+            }
+        }).ConfigureAwait(false);
+
+        var around = lastRevisions.Keys.ToList();
+        if (around.Count > 0 && range.RangeEnd is not null)
+        {
+            HashSet<(long, string, string)> begun = [];
+            read = read with { MinRevision = around.Min(one => one.First), MaxRevision = revision };
+            await ScanAsync(client, read, call, earlier => begun.Add(CommandOf(earlier)))
+                .ConfigureAwait(false);
+            around.RemoveAll(command => !begun.Contains(command));
         }
+
+        return around.Count > 0 ? (around[0].First, lastRevisions[around[0]]) : null;
     }
 
     /// <summary>Returns the next changes, which may be none yet; null after the last. Leaves out Kv's own
@@ -132,6 +160,24 @@ internal sealed class ChangeList(ClusterClient client, ChangeListRequest request
         }
 
         return changes.FindAll(change => change.Events.Length > 0);
+    }
+
+    /// <summary>Passes on each revision, newest first. With etcd, there are none.</summary>
+    private static async Task ScanAsync(
+        ClusterClient client, ChangeListRequest read, Call call, Action<ChangeRecord> take)
+    {
+        var list = new ChangeList(client, read);
+        try
+        {
+            while (await list.NextRevisionsAsync(call).ConfigureAwait(false) is { } revisions)
+            {
+                revisions.ForEach(take);
+            }
+        }
+        catch (Exception problem) when (problem.Is(FailureKind.Unsupported))
+        {
+            // etcd neither lists its history nor links the revisions of a command.
+        }
     }
 
     /// <summary>Any client can claim to continue a revision, so the author must be the same.</summary>

@@ -20,15 +20,17 @@ internal sealed partial class ChangePlanner
             throw client.Fail(FailureKind.KeyNotFound, RpcCode.NotFound, message);
         }
 
+        await RequireWholeCommandsAsync(restore).ConfigureAwait(false);
+
         // A program may rewrite its expiring key at any time, also with a new lease, which is no conflict.
         HashSet<string> changesKind = [];
         var compared = await ComparedKeys.ReadAsync(_reader, [range], [], IsCompared).ConfigureAwait(false);
         var differences = Difference.Pairs(compared.Rows, earlier)
             .Where(one => one.Before is null || IsSelected(one.Before))
-            .Where(one => !IsExcluded(one.Before) && !IsExcluded(one.After))
-            .Where(one => one.ChangesValue || one.Before!.Lease != one.After!.Lease)
+            .Where(one => one.ChangesContent)
             .Where(one => one.After is not null || !(one.HadLease || restore.IsIncomplete))
             .ToList();
+        var excluded = differences.RemoveAll(one => IsExcluded(one.Before) || IsExcluded(one.After));
 
         var alive = await LivingLeasesAsync(differences).ConfigureAwait(false);
         foreach (var expired in differences.Where(one => !alive.Contains(one.After?.Lease ?? 0)))
@@ -42,107 +44,57 @@ internal sealed partial class ChangePlanner
         }
 
         differences.RemoveAll(one => !alive.Contains(one.After?.Lease ?? 0));
+        if (restore is { Secrets: SecretChoice.None, IsOnlyKey: false })
+        {
+            RequireNoSecrets(differences);
+        }
+
         var moved = differences.Where(one => !one.HadLease || one.After is not { Lease: not 0 });
         changesKind.UnionWith(moved.Select(one => KvText.Decode(one.Key)));
-        return new(differences) { Compared = compared, OwnKeysLeftOut = read.Count - earlier.Count };
+        return new(differences)
+        {
+            Compared = compared,
+            OwnKeysLeftOut = read.Count - earlier.Count,
+            SecretsLeftOut = excluded,
+        };
 
         bool IsSelected(KeyValue row) => isNamed || !OwnKeys.Contains(row);
 
-        bool IsExcluded(KeyValue? row) => restore.ExcludesSecrets && IsSecret(row);
+        bool IsExcluded(KeyValue? row) => restore.Secrets == SecretChoice.Exclude && IsSecret(row);
 
         bool IsCompared(KeyValue row) => IsSelected(row) && !IsExcluded(row)
             && (isNamed || row.Lease == 0 || changesKind.Contains(NameOf(row)));
     }
 
-    private async Task<KeyChange> UndoAsync(UndoIntent undo)
+    /// <summary>A rollback of settings must not bring back a password that has been rotated since.</summary>
+    private void RequireNoSecrets(List<Difference> differences)
     {
-        var parts = await ChangeList.ReadWholeAsync(client, undo.Revision, call).ConfigureAwait(false);
-        var differences = Reverse(parts);
-
-        // The newest change of a folder may be a program's registration, and not the deployment that the
-        // caller wants to roll back.
-        if (differences.TrueForAll(one => one.Before?.Lease != 0 && one.After?.Lease != 0))
+        var secrets = differences.FindAll(ChangesSecret);
+        if (secrets.Count > 0)
         {
-            var message = $"Revision {undo.Revision} has changed only keys with a lease, or Kv's own keys. "
-                + "Select an earlier change, or restore the folder to an earlier time.";
-            throw ChangeWriter.Conflict(client, message, null);
+            var others = secrets.Count > 1 ? $" and {secrets.Count - 1} more" : "";
+            var message = $"The restore would change the secret '{KvText.Decode(secrets[0].Key)}'{others}.";
+            throw client.Fail(FailureKind.NeedsSecretChoice, RpcCode.FailedPrecondition, message);
         }
-
-        if (!undo.IsForced && FindSurprise(undo, parts[0], differences) is { } surprise)
-        {
-            throw client.Fail(FailureKind.NeedsForce, RpcCode.FailedPrecondition, surprise);
-        }
-
-        var stored = await _reader.ReadKeysAsync(differences.Select(one => one.Key)).ConfigureAwait(false);
-        var current = stored.ToDictionary(NameOf);
-        var alive = await LivingLeasesAsync(differences).ConfigureAwait(false);
-        List<Difference> reverted = [];
-        foreach (var one in differences)
-        {
-            current.TryGetValue(KvText.Decode(one.Key), out var now);
-            var earlier = alive.Contains(one.After?.Lease ?? 0) ? one.After : null;
-            var isRegisteredAgain = one.After is { Lease: not 0 } && now is { Lease: not 0 }
-                && now.ModRevision != one.Before?.ModRevision;
-            var isAbsentAlready = earlier is null && (one.Before is null || (one.HadLease && now is null));
-            if (!isRegisteredAgain && !isAbsentAlready)
-            {
-                reverted.Add(new(one.Before, earlier));
-            }
-        }
-
-        var change = new KeyChange(reverted) { Undoes = undo.Revision };
-        change.RequireUnchanged(client, stored);
-        return change;
     }
 
-    /// <summary>Returns the differences from the last state of each key to its state before the
-    /// command.</summary>
-    /// <param name="parts">The revisions of the command, oldest first.</param>
-    private List<Difference> Reverse(List<ChangeRecord> parts)
+    private static bool ChangesSecret(Difference one) => IsSecret(one.Before) || IsSecret(one.After);
+
+    private async Task RequireWholeCommandsAsync(RestoreIntent restore)
     {
-        Dictionary<string, Difference> byKey = [];
-        foreach (var one in parts.SelectMany(part => part.Events).Where(one => !OwnKeys.Contains(one)))
+        if (restore.IsOnlyKey || restore.Revision == 0)
         {
-            var (name, earlier) = (NameOf(one.Kv), one.PrevKv);
-            if (byKey.TryGetValue(name, out var known))
-            {
-                // Another client has written this key between two writes of the command.
-                if (known.Before?.ModRevision != one.PrevKv?.ModRevision)
-                {
-                    throw ChangeWriter.Conflict(client, [one.Kv.Key], null);
-                }
-
-                earlier = known.After;
-            }
-
-            byKey[name] = new(one.Type == EventType.Put ? one.Kv : null, earlier);
+            return;
         }
 
-        var changed = byKey.Values.Where(one => one.Before is not null || one.After is not null);
-        return [.. changed.OrderBy(one => one.Key, KeyBytes.Order)];
-    }
-
-    /// <summary>Returns why an undo may do something else than the user expects; null if there is no
-    /// reason.</summary>
-    private static string? FindSurprise(UndoIntent undo, ChangeRecord change, List<Difference> differences)
-    {
-        if (change.Undoes > 0)
+        var finding = ChangeList.FindCommandAroundAsync(client, restore.Range, restore.Revision, call);
+        if (await finding.ConfigureAwait(false) is var (first, last))
         {
-            return $"Revision {undo.Revision} is itself the undo of revision {change.Undoes}, so undoing it "
-                + "would apply that change again.";
+            var message = $"Revision {restore.Revision} is inside one command, which has changed these keys "
+                + $"in the revisions {first} to {last}. Restore revision {first - 1} for the state before "
+                + $"that command, or {last} for the state after it.";
+            throw client.Fail(FailureKind.Invalid, RpcCode.InvalidArgument, message);
         }
-
-        if (change.IsFragment)
-        {
-            return $"Revision {undo.Revision} is one of the items that were piped to a drive's command, and "
-                + "the revisions of the other items are unknown. So an undo would revert only this item.";
-        }
-
-        var outside = differences.Select(one => one.Key).FirstOrDefault(key => !undo.Listed.Contains(key));
-        return outside is null
-            ? null
-            : $"Revision {undo.Revision} has also changed keys that were not listed, such as "
-            + $"'{KvText.Decode(outside)}'.";
     }
 
     /// <summary>Returns those leases of the second states that still exist, and 0 for no lease.</summary>

@@ -51,6 +51,8 @@ internal sealed partial class ChangePlanner(ClusterClient client, Call call, lon
 
         var pairs = Difference.Pairs(compared.Rows, wanted).ToList();
         RequireNoClaims(pairs);
+        RequireNoTakeover(pairs, sync.TakesOverExpiring);
+        RequireNoContradictingSecret(compared.Rows, shape);
         pairs.RemoveAll(one => one.After is null && !compared.Includes(one.Before!));
         if (!sync.Deletes)
         {
@@ -102,6 +104,8 @@ internal sealed partial class ChangePlanner(ClusterClient client, Call call, lon
         }
 
         RequireNoClaims(pairs);
+        RequireNoTakeover(pairs, import.TakesOverExpiring);
+        RequireNoContradictingSecret(compared.Rows, shape);
         RequireNoLeftovers(pairs, shape);
         return new(pairs) { Compared = compared, OwnKeysLeftOut = leftOut };
 
@@ -129,6 +133,31 @@ internal sealed partial class ChangePlanner(ClusterClient client, Call call, lon
             new(FailureKind.NeedsRemoval, RpcCode.FailedPrecondition, message) { Request = leftover });
 
         bool IsReplaced(KeyValue row) => shape.Replaces(NameOf(row)) && !shape.IsSkipped(NameOf(row));
+    }
+
+    /// <summary>A file has no leases, so the registration of a program would outlive that program.</summary>
+    private void RequireNoTakeover(List<Difference> pairs, bool isAllowed)
+    {
+        if (!isAllowed && pairs.Find(one => one.HadLease && one.After is not null).Before is { } expiring)
+        {
+            var message = $"The key '{NameOf(expiring)}' expires, so it belongs to a running program, and "
+                + "this change would make it permanent.";
+            throw client.Fail(
+                new(FailureKind.NeedsTakeover, RpcCode.FailedPrecondition, message) { Request = expiring });
+        }
+    }
+
+    /// <summary>No sync removes a secret, so it cannot make such a statement of the files true.</summary>
+    private void RequireNoContradictingSecret(List<KeyValue> stored, IFileShape? shape)
+    {
+        if (stored.Find(row => IsSecret(row) && shape?.RulesOut(NameOf(row)) == true) is { } secret)
+        {
+            var message = $"The key '{NameOf(secret)}' is a secret, which a sync or an import never removes, "
+                + "but the files set it to null, or their list has no such item. Remove the secret first. To "
+                + "keep it, leave its name out of the files, and write {} for a section or item with only "
+                + "secrets.";
+            throw client.Fail(FailureKind.Invalid, RpcCode.FailedPrecondition, message);
+        }
     }
 
     /// <summary>The cluster would also refuse the plain value, but only after a review or a plan has shown

@@ -12,6 +12,10 @@ internal readonly record struct Difference(KeyValue? Before, KeyValue? After)
 
     public bool ChangesValue => Before is null || After is null || !Before.Value.SequenceEqual(After.Value);
 
+    /// <summary>False if both states have the same value and lease, whichever revisions wrote them.</summary>
+    public bool ChangesContent =>
+        (Before ?? After) is not null && (ChangesValue || Before!.Lease != After!.Lease);
+
     public bool ChangesRevision => (Before?.ModRevision ?? 0) != (After?.ModRevision ?? 0);
 
     /// <summary>Pairs the rows of two lists that are sorted by key, without loading either into

@@ -18,6 +18,9 @@ internal sealed record SyncIntent(IReadOnlyList<KeyValue> Rows) : Intent
     /// <summary>Whether those other keys include the expiring ones.</summary>
     public bool IncludesLeased { get; init; }
 
+    /// <inheritdoc cref="ImportIntent.TakesOverExpiring"/>
+    public bool TakesOverExpiring { get; init; }
+
     public IFileShape? Shape { get; init; }
 
     /// <summary>Whether a sync is responsible for a stored key that is not among its rows. Secrets are in no
@@ -32,10 +35,23 @@ internal sealed record ImportIntent(IReadOnlyList<KeyValue> Rows) : Intent
     /// <summary>Whether existing keys and lists stay as they are.</summary>
     public bool KeepsExisting { get; init; }
 
+    /// <summary>Whether a row may replace an expiring key, which then becomes permanent.</summary>
+    public bool TakesOverExpiring { get; init; }
+
     public IFileShape? Shape { get; init; }
 }
 
+/// <summary>What a restore does with keys that are secrets, now or in the earlier state.</summary>
+internal enum SecretChoice
+{
+    /// <summary>The restore fails if it would change a secret.</summary>
+    None,
+    Include,
+    Exclude,
+}
+
 /// <summary>Brings a key or a range back to its state at a revision.</summary>
+/// <param name="Revision">0 if the rows do not come from the cluster's history.</param>
 internal sealed record RestoreIntent(RangeRequest Range, long Revision) : Intent
 {
     /// <summary>The earlier state, if the caller has read it, for example from a backup.</summary>
@@ -44,8 +60,11 @@ internal sealed record RestoreIntent(RangeRequest Range, long Revision) : Intent
     /// <summary>Whether the earlier state may lack keys, so that no key must be removed.</summary>
     public bool IsIncomplete { get; init; }
 
-    /// <summary>Whether keys that are secrets, now or in the earlier state, stay as they are.</summary>
-    public bool ExcludesSecrets { get; init; }
+    public SecretChoice Secrets { get; init; }
+
+    /// <summary>Whether the user has named this one key, instead of selecting it among others. A secret then
+    /// needs no choice, and any revision is valid.</summary>
+    public bool IsOnlyKey { get; init; }
 
     /// <summary>Whether the user has confirmed that an earlier state without keys removes all keys.</summary>
     public bool MayBeEmpty { get; init; }
@@ -86,10 +105,18 @@ internal sealed record RemoveIntent(RangeRequest Range) : Intent
     public bool IsReviewed { get; init; }
 }
 
-/// <summary>Reverts the command that has made a revision.</summary>
+/// <summary>The command that has made a revision.</summary>
 /// <param name="Listed">The key or range whose changes the user has seen.</param>
-internal sealed record UndoIntent(long Revision, RangeRequest Listed) : Intent
+internal readonly record struct ListedCommand(long Revision, RangeRequest Listed);
+
+/// <summary>Reverts commands, newest first, as one change.</summary>
+internal sealed record UndoIntent(IReadOnlyList<ListedCommand> Commands) : Intent
 {
+    public UndoIntent(long revision, RangeRequest listed)
+        : this([new(revision, listed)])
+    {
+    }
+
     /// <summary>Whether to revert a change that the user may not expect, such as an undo.</summary>
     public bool IsForced { get; init; }
 }
@@ -105,6 +132,10 @@ internal interface IFileShape
 
     /// <summary>Whether a key is set to null, or belongs to a list of the files.</summary>
     bool Replaces(string key);
+
+    /// <summary>Whether the files state that a key does not exist: the key or its section is null, or its
+    /// list has no such item.</summary>
+    bool RulesOut(string key);
 
     /// <summary>The outermost list of which a key is an item, or a part of an item; otherwise null.</summary>
     string? ListOf(string key);

@@ -28,6 +28,9 @@ internal sealed record KeyChange(IReadOnlyList<Difference> Differences)
 
     public int OwnKeysLeftOut { get; init; }
 
+    /// <summary>The number of differing secrets that a restore leaves as they are.</summary>
+    public int SecretsLeftOut { get; init; }
+
     /// <summary>The number of expiring keys that a copy from a past revision leaves out.</summary>
     public int ExpiringLeftOut { get; init; }
 

@@ -58,6 +58,10 @@ internal sealed class ChangeOrder
 
     public bool KeepsExisting { get; set; }
 
+    /// <summary>Whether a restore also restores secrets. Null refuses a restore that would change
+    /// one.</summary>
+    public bool? IncludesSecrets { get; set; }
+
     /// <summary>Required to apply the change.</summary>
     public Approval? Approval { get; set; }
 }
@@ -89,6 +93,9 @@ internal sealed record ChangePreview(long Revision, IReadOnlyList<PlannedKey> Ke
     /// <summary>The number of keys of locks, elections and tasks that are left out.</summary>
     public int OwnKeys { get; init; }
 
+    /// <summary>The number of differing secrets that a restore leaves as they are.</summary>
+    public int SecretsLeftOut { get; init; }
+
     /// <summary>Whether the change is too large for some watchers, and needs a confirmation.</summary>
     public bool IsLarge { get; init; }
 
@@ -115,6 +122,9 @@ internal sealed record PlannedKey(byte[] Key, long ModRevision, bool IsDeleted, 
 {
     /// <summary>For a restore or an undo, the revision that wrote the value which returns.</summary>
     public long SourceRevision { get; init; }
+
+    /// <summary>Whether the key is a secret, before or after the change.</summary>
+    public bool IsSecret { get; init; }
 }
 
 /// <param name="Conflict">Says which keys have changed; null if the change was applied.</param>

@@ -56,6 +56,7 @@ internal sealed class ChangeRun : IDisposable
             IsLarge = isLarge,
             Skipped = change.ExpiringLeftOut,
             OwnKeys = change.OwnKeysLeftOut,
+            SecretsLeftOut = change.SecretsLeftOut,
             Overwritten = [.. changed.Take(OverwrittenMax).Select(one => one.Key)],
             Surprise = surprise,
             Reverted = _order.Action == ChangeAction.Restore
@@ -107,6 +108,7 @@ internal sealed class ChangeRun : IDisposable
         hasValue ? one.After?.Value : null)
     {
         SourceRevision = one.After?.ModRevision ?? 0,
+        IsSecret = SecretValues.IsReference(one.Before?.Value) || SecretValues.IsReference(one.After?.Value),
     };
 
     /// <summary>Where the planner refuses a change that the user may not expect, this returns the forced
@@ -118,7 +120,8 @@ internal sealed class ChangeRun : IDisposable
         {
             return (await PlanAsync(revision, isForced: false), null);
         }
-        catch (ChangeException refusal) when (refusal.Is(FailureKind.NeedsForce))
+        catch (ChangeException refusal)
+            when (refusal.Is(FailureKind.NeedsForce) || refusal.Is(FailureKind.NeedsTakeover))
         {
             surprise = refusal.Message;
         }
@@ -212,9 +215,22 @@ internal sealed class ChangeRun : IDisposable
     {
         ChangeAction.Copy => ReadTransfer(isMove: false) with { SourceRevision = _order.Revision },
         ChangeAction.Rename => ReadTransfer(isMove: true),
-        ChangeAction.Restore => new RestoreIntent(ReadFolder(), ReadRevision()) { MayBeEmpty = isForced },
+        ChangeAction.Restore => new RestoreIntent(ReadFolder(), ReadRevision())
+        {
+            MayBeEmpty = isForced,
+            Secrets = _order.IncludesSecrets switch
+            {
+                true => SecretChoice.Include,
+                false => SecretChoice.Exclude,
+                null => SecretChoice.None,
+            },
+        },
         ChangeAction.Undo => new UndoIntent(ReadRevision(), ReadFolder()) { IsForced = isForced },
-        ChangeAction.Import => new ImportIntent(ReadRows()) { KeepsExisting = _order.KeepsExisting },
+        ChangeAction.Import => new ImportIntent(ReadRows())
+        {
+            KeepsExisting = _order.KeepsExisting,
+            TakesOverExpiring = isForced,
+        },
         _ => throw Invalid("unknown action"),
     };
 

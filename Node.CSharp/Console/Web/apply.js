@@ -17,8 +17,8 @@ const askingMs = 30_000;
 const pauseMs = 1_000;
 
 /**
- * Returns what an order would do now: { revision, added, changed, deleted, skipped, ownKeys, overwritten,
- * isLarge, surprise, reverted, keys }. ChangeOrder on the node describes the fields of an order.
+ * Returns what an order would do now: { revision, added, changed, deleted, skipped, ownKeys, secretsLeftOut,
+ * overwritten, isLarge, surprise, reverted, keys }. ChangeOrder on the node describes the fields of an order.
  */
 export function preview(order, signal) {
   return call('/console/api/preview', order, signal, { patience: patienceFor(order) });

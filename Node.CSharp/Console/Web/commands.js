@@ -100,6 +100,11 @@ export function putSecretLines(key, { isText, isLine }, lease, modRevision, comm
   };
 }
 
+/** A command cannot contain the reference of an earlier version, so it names the revision. */
+export function restoreSecretLines(key, revision) {
+  return { powershell: `Restore-KvKey ${powershellText(key)} -Revision ${revision}` };
+}
+
 export function clearSecretLines(key) {
   return { kvctl: withArguments('secret clear', [key]), powershell: `Clear-KvSecret ${powershellText(key)}` };
 }
@@ -158,9 +163,10 @@ export function exportLines(folder, file, secrets) {
   return { powershell: `Export-KvKey ${powershellText(file)}${prefix}${secrets && ` -${secrets}Secrets`}` };
 }
 
-/** Undoes the changes since a revision. */
-export function restoreFolderLines(folder, revision) {
-  return { powershell: `Restore-KvKey ${powershellPrefix(folder)} -Prefix -Revision ${revision}` };
+/** Undoes the changes since a revision. secrets is "Include" or "Exclude"; empty if no secret differs. */
+export function restoreFolderLines(folder, revision, secrets) {
+  const command = `Restore-KvKey ${powershellPrefix(folder)} -Prefix -Revision ${revision}`;
+  return { powershell: command + (secrets && ` -${secrets}Secrets`) };
 }
 
 /** Undoes one change from the list of a folder. */

@@ -41,9 +41,9 @@ export async function importKeys(folder, separator, signal) {
     },
     order: () => ({ action: 'Import', rows: movedRows(into()), keepsExisting: keepsOld.checked }),
     what: ({ added, changed }) => `This writes ${showCount(added + changed, 'key')}, in one revision.${showMove(into())}`,
-    lines() {
+    lines({ surprise }) {
       const command = `Import-KvKey ${powershellText(fromText(picker.files[0].name))}`;
-      const flag = keepsOld.checked ? ' -IfAbsent' : '';
+      const flag = (keepsOld.checked ? ' -IfAbsent' : '') + (surprise ? ' -IncludeLeased' : '');
       return into() === (file.folder ?? '') ? { powershell: command + flag } : null;
     },
     done: ({ added, changed }) => `${showCount(added + changed, 'key')} imported.`,

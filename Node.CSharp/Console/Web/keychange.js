@@ -4,7 +4,7 @@ import { call } from './api.js';
 import { makeWriter } from './apply.js';
 import { fromText, label, utf8 } from './bytes.js';
 import { ConflictError, Pending, explain, proposeChange } from './change.js';
-import { deleteFolderLines, deleteLines, hex, putLines, putSecretLines } from './commands.js';
+import { deleteFolderLines, deleteLines, hex, putLines, putSecretLines, restoreSecretLines } from './commands.js';
 import { showChanges } from './diff.js';
 import { fill, make, showBytes, showCount } from './dom.js';
 import { proposePlan } from './plan.js';
@@ -168,7 +168,9 @@ export async function restoreKey(key, old, signal) {
     },
     results: now && [make('h3', null, 'From now to afterwards'), showChanges(now.value, old.value)],
     warning: () => old.lease !== '0' && lease === '0' ? 'This value had a lease, but the restored key will never expire.' : null,
-    lines: comment => putLines(key, old.value, lease, modRevision, comment),
+    lines: comment => isSecret(old.value)
+      ? restoreSecretLines(key, old.modRevision)
+      : putLines(key, old.value, lease, modRevision, comment),
     act: (closed, comment) => write({ ...writing(key, old.value, lease, modRevision), isEarlierValue: true }, comment),
     hasComment: true,
     done: 'Value restored.',

@@ -23,7 +23,7 @@ export async function proposePlan(title, change, signal) {
   try {
     return await proposeChange(title, {
       ...change,
-      results: list,
+      results: [change.results, list],
       hasComment: true,
       what: describe,
       warning: () => showWarnings(plan.preview, warns),
@@ -114,9 +114,10 @@ export function asFolder(name, separator) {
 }
 
 /** Returns the sentences about the keys that a change leaves out; empty for none. */
-export function showLeftOut({ skipped = 0, ownKeys }) {
+export function showLeftOut({ skipped = 0, secretsLeftOut = 0, ownKeys }) {
   const verb = skipped === 1 ? 'is' : 'are';
   return (skipped > 0 ? ` ${showCount(skipped, 'expiring key')} ${verb} skipped.` : '')
+    + (secretsLeftOut > 0 ? ` It leaves out ${showCount(secretsLeftOut, 'differing secret')}.` : '')
     + (ownKeys > 0 ? ' The keys of locks, elections and tasks are left out.' : '');
 }
 
@@ -144,7 +145,11 @@ function showOverwritten({ changed, overwritten }) {
 }
 
 function drawKeys(previewed, showKey) {
-  const draw = planned => [drawEffect(planned), make('span', { class: 'name' }, labelled(atob(planned.key)))];
+  const draw = planned => [
+    drawEffect(planned),
+    make('span', { class: 'name' }, labelled(atob(planned.key))),
+    planned.isSecret && make('span', { class: 'badge warn' }, 'secret'),
+  ];
   if (!showKey) {
     return drawList(previewed.keys.map(planned => make('div', null, draw(planned))), countOf(previewed));
   }

@@ -9,18 +9,33 @@ import { proposePlan } from './plan.js';
 
 /** Resolves to whether the folder was restored. An empty name means all keys. */
 export function restoreFolder(folder, revision, signal) {
+  const includesSecrets = make('input', { type: 'checkbox' });
+  const choice = make('label', { class: 'check', hidden: true }, includesSecrets, 'Also restore the secrets');
   return proposePlan(`Restore ${label(folder) || 'all keys'}`, {
-    order: () => ({ action: 'Restore', key: btoa(folder), revision }),
+    results: choice,
+    inputs: () => [includesSecrets.checked],
+    order: () => ({ action: 'Restore', key: btoa(folder), revision, includesSecrets: includesSecrets.checked }),
     what: previewed => `This ${showCounts(previewed)}${folder && ` in “${label(folder)}”`}, in one revision.`,
-    above: drawReverted,
+    above(previewed) {
+      choice.hidden &&= previewed.secretsLeftOut === 0;
+      return drawReverted(previewed);
+    },
     showKey: (element, planned, previewed) => showEffect(element, planned, previewed, revision, signal),
     warns: false,
     // Restore-KvKey refuses an earlier state without keys.
-    lines: ({ surprise }) => surprise ? null : restoreFolderLines(folder, revision),
+    lines: ({ surprise }) => surprise ? null : restoreFolderLines(folder, revision, secrets()),
     done: folder === '' ? 'Keys restored.' : 'Folder restored.',
     button: 'Restore',
     isWide: true,
   }, signal);
+
+  function secrets() {
+    if (choice.hidden) {
+      return '';
+    }
+
+    return includesSecrets.checked ? 'Include' : 'Exclude';
+  }
 }
 
 /** Resolves to whether a change from the list of a folder was undone. */

@@ -47,12 +47,10 @@ public sealed class CompareKvRevisionCommand : KvConnectedCommandBase
     private void Compare()
     {
         var form = AsByteStream ? ValueForm.Bytes : ValueForm.Text;
-        foreach (var (before, after) in Difference.Pairs(Rows(Revision), Rows(ToRevision)))
+        var pairs = Difference.Pairs(Rows(Revision), Rows(ToRevision));
+        foreach (var (before, after) in pairs.Where(static one => one.ChangesContent))
         {
-            if (before?.ModRevision != after?.ModRevision)
-            {
-                WriteObject(new KvDifference(before, after, form, ShowValue));
-            }
+            WriteObject(new KvDifference(before, after, form, ShowValue));
         }
     }
 

@@ -1,4 +1,5 @@
 using System.Management.Automation;
+using System.Runtime.CompilerServices;
 using Kv.PowerShell.Client;
 using Kv.PowerShell.Errors;
 using Kv.PowerShell.Model;
@@ -32,12 +33,15 @@ public sealed class GetKvChangeCommand : KvConnectedCommandBase
             || (isTyped && KeyRange.EndsInStar(Key));
         var range = isPrefix ? KeyRange.UserPrefix(Key, isTyped) : KeyRange.Single(Key);
         var list = new ChangeList(Used.Client.Core, new() { Key = range.Start, RangeEnd = range.End });
-        var count = 0;
+        var (count, total) = (0, new StrongBox<int>());
         while (Send((_, call) => list.NextAsync(call)) is { } changes)
         {
-            changes.ForEach(change => WriteObject(new KvChangeSet(change, range.ToRequest())));
+            changes.ForEach(
+                change => WriteObject(new KvChangeSet(change, range.ToRequest()) { ListedCount = total }));
             count += changes.Count;
         }
+
+        total.Value = count;
 
         // A rollback of "app" instead of "app/" would otherwise do nothing, and report nothing.
         if (count == 0 && !isPrefix)

@@ -24,6 +24,9 @@ public sealed class RestoreKvKeyCommand : ChangeCommandBase
     /// <summary>The state that was read for the current key; null if the parameters say it all.</summary>
     private string? _point;
 
+    /// <summary>The revision that was read from the cluster's history; 0 for a backup.</summary>
+    private long _historyRevision;
+
     private ClusterBackups? _backups;
 
     /// <summary>The key, or a folder if it ends in '/'. No wildcards.</summary>
@@ -81,6 +84,12 @@ public sealed class RestoreKvKeyCommand : ChangeCommandBase
     [Parameter]
     public SwitchParameter ShowValue { get; set; }
 
+    /// <summary>Also restores secrets, and removes newer ones. A single key that you name needs no
+    /// switch.</summary>
+    [Parameter]
+    [UnsetTransformation(false)]
+    public SwitchParameter IncludeSecrets { get; set; }
+
     /// <summary>Leaves the keys as they are that are secrets, or were secrets in the earlier state.</summary>
     [Parameter]
     public SwitchParameter ExcludeSecrets { get; set; }
@@ -94,6 +103,15 @@ public sealed class RestoreKvKeyCommand : ChangeCommandBase
         : FormattableString.Invariant($"{Key} at revision {Revision}");
 
     private protected override bool FollowsInput => true;
+
+    private SecretChoice Secrets => (IncludeSecrets.IsPresent, ExcludeSecrets.IsPresent) switch
+    {
+        (true, true) => throw KvValueException.Conflict(
+            "-IncludeSecrets and -ExcludeSecrets cannot be used together.", endsCommand: true),
+        (true, false) => SecretChoice.Include,
+        (false, true) => SecretChoice.Exclude,
+        _ => SecretChoice.None,
+    };
 
     private protected override void ProcessItem() => Try(Key, () =>
     {
@@ -121,6 +139,7 @@ public sealed class RestoreKvKeyCommand : ChangeCommandBase
 
         var isPrefix = Prefix || Key.EndsWith("/", StringComparison.Ordinal);
         var range = isPrefix ? KeyRange.UserPrefix(Key, !IsPiped(nameof(Key))) : KeyRange.Single(Key);
+        _historyRevision = 0;
         var wanted = From is null ? ReadHistory(range) : ReadBackup(range, BackupAddress(From));
         if (wanted.Length == 0)
         {
@@ -130,10 +149,11 @@ public sealed class RestoreKvKeyCommand : ChangeCommandBase
             };
         }
 
-        var change = PlanChange(new RestoreIntent(range.ToRequest(), Revision)
+        var change = PlanChange(new RestoreIntent(range.ToRequest(), _historyRevision)
         {
             Rows = wanted,
-            ExcludesSecrets = ExcludeSecrets,
+            Secrets = Secrets,
+            IsOnlyKey = range.IsSingle && !MyInvocation.ExpectingInput,
             IsIncomplete = _point?.EndsWith("incomplete", StringComparison.Ordinal) is true,
         });
         RequireFolder(range, change.Differences);
@@ -160,7 +180,9 @@ public sealed class RestoreKvKeyCommand : ChangeCommandBase
         {
             var revision = ParameterSetName == ByTime ? Send((client, call) => client.RevisionAtAsync(AsOf, call)) : Revision;
             _point = ParameterSetName == ByTime ? FormattableString.Invariant($"revision {revision}") : null;
-            return [.. this.Rows(range.ToRequest() with { Revision = revision })];
+            KeyValue[] rows = [.. this.Rows(range.ToRequest() with { Revision = revision })];
+            _historyRevision = revision;
+            return rows;
         }
         catch (KvException gone) when (gone.ErrorId is KvErrorId.TimeUnknown or KvErrorId.RevisionCompacted)
         {

@@ -4,20 +4,22 @@ using Kv.PowerShell.Model;
 
 namespace Kv.PowerShell.Commands;
 
-/// <summary>Reverts one change as a new change, if none of its keys has changed since.</summary>
+/// <summary>Reverts changes as one new change, if their keys have the values that the changes
+/// left.</summary>
 [Cmdlet(VerbsCommon.Undo, "KvChange", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.Medium)]
 [OutputType(typeof(KvDifference))]
 public sealed class UndoKvChangeCommand : ChangeCommandBase
 {
-    private KvChangeSet? _change;
+    private readonly List<KvChangeSet> _changes = [];
 
-    /// <summary>One change from Get-KvChange.</summary>
+    /// <summary>A change from Get-KvChange. Several piped changes are undone together.</summary>
     [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true)]
     [AllowNull]
     [NotEmpty]
     public KvChangeSet? InputObject { get; set; }
 
-    /// <summary>Also reverts an undo, or a change that reaches beyond the keys that were listed.</summary>
+    /// <summary>Also reverts an undo, a change that reaches beyond the keys that were listed, or all
+    /// changes that were listed.</summary>
     [Parameter]
     [UnsetTransformation(false)]
     public SwitchParameter Force { get; set; }
@@ -33,54 +35,66 @@ public sealed class UndoKvChangeCommand : ChangeCommandBase
     private protected override bool AwaitsConnection => true;
 
     private protected override string ConflictAdvice =>
-        "To go back further than the newest change, use Restore-KvKey -Revision.";
+        "Also select the later changes of these keys, or use Restore-KvKey.";
 
-    /// <summary>Only collects, so that a forgotten Select-Object does not undo the whole history.</summary>
-    private protected override void ProcessItem()
-    {
-        if (_change is not null)
-        {
-            const string Message = "Several changes were piped, so nothing was undone. Select one with "
-                + "Select-Object -First 1. To go back further, use Restore-KvKey.";
-            End(KvValueException.InvalidArgument(Message), InputObject);
-        }
-
-        _change = InputObject;
-    }
+    private protected override void ProcessItem() => _changes.Add(InputObject!);
 
     private protected override void EndCommand()
     {
         // A rollback that has found nothing must not look like a success.
-        if (_change is not { } undone)
+        if (_changes.Count == 0)
         {
             End(KvValueException.InvalidArgument("No change was piped, so nothing was undone."), null);
-            return;
         }
 
-        UseOriginOf([undone]);
+        // A forgotten Select-Object must not undo the whole history.
+        if (_changes.Count > 1 && _changes.Count == _changes[0].ListedCount?.Value && !Force)
+        {
+            var message = $"All {_changes.Count} listed changes were piped, so nothing was undone. Select "
+                + "some with Select-Object -First or Where-Object. To undo all of them, add -Force.";
+            End(KvValueException.InvalidArgument(message), null);
+        }
+
+        UseOriginOf([.. _changes]);
         try
         {
-            Undo(undone);
+            Undo([.. _changes.OrderByDescending(static change => change.Revision)]);
         }
         catch (KvException failure)
         {
-            End(failure, undone);
+            End(failure, _changes[0]);
         }
     }
 
-    private void Undo(KvChangeSet undone)
+    private static string Describe(KvChangeSet change) =>
+        change.Comment.Length > 0 ? $"{change.Revision} ({change.CommentText})" : $"{change.Revision}";
+
+    private void Undo(List<KvChangeSet> undone)
     {
-        if (!undone.Origin!.HasSameCluster(Used))
+        if (undone.Find(change => !change.Origin!.HasSameCluster(Used)) is { } foreign)
         {
             throw new KvConnectionException(
                 KvErrorId.ClusterMismatch,
                 ErrorCategory.InvalidArgument,
-                $"The change was made in {undone.Origin}, so it cannot be undone in {Used}.");
+                $"The change was made in {foreign.Origin}, so it cannot be undone in {Used}.");
         }
 
-        DefaultComment = $"Undo revision {undone.Revision}";
-        var change = PlanChange(new UndoIntent(undone.Revision, undone.Listed) { IsForced = Force });
-        var target = $"the state before revision {undone.FirstRevision}";
-        Apply(new(change, target, change.Differences.Count, PassThru, ShowValue));
+        var (newest, oldest) = (undone[0], undone[undone.Count - 1]);
+        var subject = $"revision {Describe(newest)}";
+        DefaultComment = $"Undo revision {newest.Revision}";
+        if (undone.Count > 1)
+        {
+            subject = $"{undone.Count} changes, from {subject} back to revision {Describe(oldest)}";
+            DefaultComment += $" and {undone.Count - 1} more, back to revision {oldest.Revision}";
+        }
+
+        var commands = undone.ConvertAll(static one => new ListedCommand(one.Revision, one.Listed));
+        var change = PlanChange(new UndoIntent(commands) { IsForced = Force });
+        var target = $"the state before revision {undone.Min(static one => one.FirstRevision)}";
+        Apply(new(change, target, change.Differences.Count, PassThru, ShowValue)
+        {
+            WhenDone = $"Undid {subject}",
+            WhenEmpty = $"There is nothing to do: the keys are already as they were before {subject}.",
+        });
     }
 }

@@ -28,6 +28,11 @@ public sealed class ImportKvKeyCommand : KeyFileCommandBase
     [Parameter]
     public SwitchParameter IfAbsent { get; set; }
 
+    /// <summary>Also overwrites expiring keys, which then become permanent.</summary>
+    [Parameter]
+    [UnsetTransformation(false)]
+    public SwitchParameter IncludeLeased { get; set; }
+
     private protected override void EndCommand() => Try(string.Join(", ", Files), () => Reading(() =>
     {
         var prefix = new KeyPrefix(Prefix, Separator);
@@ -118,5 +123,5 @@ public sealed class ImportKvKeyCommand : KeyFileCommandBase
         Run(writer, call => writer.WriteAsync(IntentOf(rows, layers), call));
 
     private ImportIntent IntentOf(List<KeyValue> rows, KeyLayers? layers) =>
-        new(rows) { KeepsExisting = IfAbsent, Shape = layers };
+        new(rows) { KeepsExisting = IfAbsent, TakesOverExpiring = IncludeLeased, Shape = layers };
 }

@@ -20,8 +20,14 @@ internal sealed class KeyLayers(string separator) : IFileShape
     /// <summary>The keys that a file sets to null.</summary>
     private readonly HashSet<string> _nulls = [];
 
+    /// <summary>The names of the resulting maps, which may be empty.</summary>
+    private readonly HashSet<string> _maps = [];
+
     /// <summary>The names of the resulting lists, with their files.</summary>
     private readonly Dictionary<string, string> _lists = [];
+
+    /// <summary>The names of all resulting values, maps and lists, and of the sections around them.</summary>
+    private HashSet<string>? _stated;
 
     public List<(string Path, long Revision)> Files { get; } = [];
 
@@ -41,7 +47,7 @@ internal sealed class KeyLayers(string separator) : IFileShape
         foreach (var file in files)
         {
             HashSet<string> known = [.. Values.Keys.SelectMany(Names)];
-            RequireNoBlankOverMap(file);
+            RequireNoBlankOverSection(file);
             Apply(file);
             RequireSameSpelling(file, known);
             Files.Add((file.Path, file.Revision));
@@ -74,6 +80,25 @@ internal sealed class KeyLayers(string separator) : IFileShape
 
     public bool Replaces(string key) => _nulls.Contains(key) || ListOf(key) is not null;
 
+    public bool RulesOut(string key)
+    {
+        var stated = _stated ??=
+            [.. Values.Keys.Concat(_maps).Concat(_lists.Keys).Concat(_skipped).SelectMany(Names)];
+        var parent = default(string);
+        foreach (var name in Names(key))
+        {
+            var isItem = parent is not null && _lists.ContainsKey(parent) && IsItem(name, parent);
+            if ((isItem || _nulls.Contains(name)) && !stated.Contains(name))
+            {
+                return true;
+            }
+
+            parent = name;
+        }
+
+        return false;
+    }
+
     public bool IsSkipped(string key) => _skipped.Count > 0 && Names(key).Any(_skipped.Contains);
 
     /// <summary>Applies a file. Returns an earlier key that it changes or removes, and its file.</summary>
@@ -84,6 +109,7 @@ internal sealed class KeyLayers(string separator) : IFileShape
         var displaced = Values.Where(value => isReplaced(value.Key)).ToList();
         displaced.ForEach(value => Values.Remove(value.Key));
         _lists.Keys.Where(list => isReplaced(list + separator)).ToList().ForEach(list => _lists.Remove(list));
+        _maps.RemoveWhere(map => isReplaced(map + separator));
         foreach (var (key, kind, value, _) in file.Entries)
         {
             if (value is not null)
@@ -94,6 +120,10 @@ internal sealed class KeyLayers(string separator) : IFileShape
                 }
 
                 Values[key] = (value, file.Path);
+            }
+            else if (kind == EntryKind.Map)
+            {
+                _maps.Add(key);
             }
             else if (kind == EntryKind.List)
             {
@@ -154,13 +184,12 @@ internal sealed class KeyLayers(string separator) : IFileShape
 
     /// <summary>A section whose entries are all commented out is a null for YAML, but its author rarely means
     /// to remove the entries of earlier files.</summary>
-    private void RequireNoBlankOverMap(KeyLayer file)
+    private void RequireNoBlankOverSection(KeyLayer file)
     {
         var entries = file.Entries.ToLookup(static entry => entry.Kind);
         HashSet<string> lists = [.. entries[EntryKind.List].Select(static entry => entry.Key)];
-        // A list replaces the earlier one in any case.
-        var blanks = entries[EntryKind.Blank]
-            .Where(entry => !_lists.ContainsKey(entry.Key) && !Parents(entry.Key).Any(lists.Contains));
+        // The items of a list replace those of the earlier list in any case.
+        var blanks = entries[EntryKind.Blank].Where(entry => !Parents(entry.Key).Any(lists.Contains));
         var clashes =
             from value in Values
             from section in Parents(value.Key)
@@ -168,9 +197,11 @@ internal sealed class KeyLayers(string separator) : IFileShape
             select (Blank: blank, value.Value.Path);
         if (clashes.FirstOrDefault() is ({ } first, var path))
         {
+            var conflict = _lists.ContainsKey(first.Key)
+                ? $"is a list in {path}. Write [] to remove its items, or delete the line to keep them."
+                : $"is a map in {path}. Write null to remove the entries of that map, or {{}} to keep them.";
             throw KeyFile.Invalid(
-                $"{file.Path}, line {first.Line}: '{first.Key}' has no value, but is a map in {path}. "
-                + "Write null to remove the entries of that map, or {} to keep them.");
+                $"{file.Path}, line {first.Line}: '{first.Key}' has no value, but {conflict}");
         }
     }
 

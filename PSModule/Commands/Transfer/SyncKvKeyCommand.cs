@@ -80,8 +80,8 @@ public sealed class SyncKvKeyCommand : KeyFileCommandBase
     [UnsetTransformation(false)]
     public SwitchParameter Delete { get; set; }
 
-    /// <summary>With -Delete, also removes expiring keys. Writes expiring keys from the pipeline or
-    /// from -SourcePrefix as permanent keys.</summary>
+    /// <summary>Also overwrites expiring keys, and with -Delete removes them. Writes expiring keys from
+    /// the pipeline or from -SourcePrefix as permanent keys.</summary>
     [Parameter(ParameterSetName = ByPath)]
     [Parameter(ParameterSetName = ByLiteralPath)]
     [Parameter(ParameterSetName = ByRow)]
@@ -134,7 +134,13 @@ public sealed class SyncKvKeyCommand : KeyFileCommandBase
 
     private protected override void ProcessItem()
     {
-        if (ParameterSetName == ByRow)
+        if (ParameterSetName == ByRow && Delete && Array.Exists(InputObject, key => key.Text is not null))
+        {
+            const string Message = "With -Delete, pipe the keys from Get-KvKey. The items of a drive would "
+                + "not show that a path is mistyped, and its keys would be removed.";
+            End(KvValueException.Conflict(Message), PipedItem);
+        }
+        else if (ParameterSetName == ByRow)
         {
             var keys = InputObject.Where(key => !LeavesOut(key)).ToList();
             OrEnd(null, () => keys.ForEach(key => _piped.Add(key, IncludeLeased, Used)));
@@ -275,6 +281,7 @@ public sealed class SyncKvKeyCommand : KeyFileCommandBase
             Folder = Delete || OutPlan is not null ? folder : null,
             Deletes = Delete,
             IncludesLeased = Delete && IncludeLeased,
+            TakesOverExpiring = IncludeLeased,
             Shape = layers,
         };
         var change = PlanChange(intent) with { AllowsLarge = Large };

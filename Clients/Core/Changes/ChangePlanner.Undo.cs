@@ -1,0 +1,144 @@
+// Plans the undo of commands. Each key must have the value that the command left, whichever revision wrote
+// that value. So commands can be undone one after the other, newest first.
+
+using Kv.Client.Core.Messages;
+
+namespace Kv.Client.Core;
+
+internal sealed partial class ChangePlanner
+{
+    private async Task<KeyChange> UndoAsync(UndoIntent undo)
+    {
+        // The revisions that the user has listed may belong to one command, or to interleaved ones.
+        SortedDictionary<long, List<Difference>> byLastRevision = [];
+        foreach (var command in undo.Commands)
+        {
+            var parts = await ChangeList.ReadWholeAsync(client, command.Revision, call).ConfigureAwait(false);
+            byLastRevision[parts[parts.Count - 1].Revision] = ReadUndone(command, parts, undo.IsForced);
+        }
+
+        var all = byLastRevision.Values.SelectMany(differences => differences).ToList();
+        var stored = await _reader.ReadKeysAsync(all.Select(one => one.Key)).ConfigureAwait(false);
+        var current = stored.ToDictionary(NameOf);
+        var alive = await LivingLeasesAsync(all).ConfigureAwait(false);
+        Dictionary<string, Difference> reverted = [];
+        foreach (var differences in byLastRevision.Values.Reverse())
+        {
+            Revert(differences, current, alive, reverted);
+        }
+
+        var written = reverted.Values.Where(one => (one.Before ?? one.After) is not null);
+        return new([.. written.OrderBy(one => one.Key, KeyBytes.Order)])
+        {
+            Undoes = undo.Commands.Max(command => command.Revision),
+        };
+    }
+
+    private List<Difference> ReadUndone(ListedCommand command, List<ChangeRecord> parts, bool isForced)
+    {
+        var differences = Reverse(parts);
+
+        // The newest change of a folder may be a program's registration, and not the deployment that the
+        // caller wants to roll back.
+        if (differences.TrueForAll(one => one.Before?.Lease != 0 && one.After?.Lease != 0))
+        {
+            var message = $"Revision {command.Revision} has changed only keys with a lease, or Kv's own keys. "
+                + "Select an earlier change, or restore the folder to an earlier time.";
+            throw ChangeWriter.Conflict(client, message, null);
+        }
+
+        if (!isForced && FindSurprise(command, parts[0], differences) is { } surprise)
+        {
+            throw client.Fail(FailureKind.NeedsForce, RpcCode.FailedPrecondition, surprise);
+        }
+
+        return differences;
+    }
+
+    /// <summary>Adds the undo of one command to those of the newer commands.</summary>
+    /// <param name="reverted">The differences from the stored keys to their state after those undos.</param>
+    private void Revert(
+        List<Difference> differences, Dictionary<string, KeyValue> current, HashSet<long> alive,
+        Dictionary<string, Difference> reverted)
+    {
+        List<byte[]> changed = [];
+        foreach (var one in differences)
+        {
+            var name = KvText.Decode(one.Key);
+            current.TryGetValue(name, out var stored);
+            var now = reverted.TryGetValue(name, out var newer) ? newer.After : stored;
+            var earlier = alive.Contains(one.After?.Lease ?? 0) ? one.After : null;
+            var isRegisteredAgain = one.After is { Lease: not 0 } && now is { Lease: not 0 }
+                && now.ModRevision != one.Before?.ModRevision;
+            var isAbsentAlready = earlier is null && (one.Before is null || (one.HadLease && now is null));
+            if (isRegisteredAgain || isAbsentAlready)
+            {
+                continue;
+            }
+
+            if (new Difference(one.Before, now).ChangesContent)
+            {
+                changed.Add(one.Key);
+            }
+
+            reverted[name] = new(stored, earlier);
+        }
+
+        if (changed.Count > 0)
+        {
+            current.TryGetValue(KvText.Decode(changed[0]), out var first);
+            throw ChangeWriter.Conflict(client, changed, first);
+        }
+    }
+
+    /// <summary>Returns the differences from the last state of each key to its state before the
+    /// command.</summary>
+    /// <param name="parts">The revisions of the command, oldest first.</param>
+    private List<Difference> Reverse(List<ChangeRecord> parts)
+    {
+        Dictionary<string, Difference> byKey = [];
+        foreach (var one in parts.SelectMany(part => part.Events).Where(one => !OwnKeys.Contains(one)))
+        {
+            var (name, earlier) = (NameOf(one.Kv), one.PrevKv);
+            if (byKey.TryGetValue(name, out var known))
+            {
+                // Another client has written this key between two writes of the command.
+                if (known.Before?.ModRevision != one.PrevKv?.ModRevision)
+                {
+                    throw ChangeWriter.Conflict(client, [one.Kv.Key], null);
+                }
+
+                earlier = known.After;
+            }
+
+            byKey[name] = new(one.Type == EventType.Put ? one.Kv : null, earlier);
+        }
+
+        var changed = byKey.Values.Where(one => one.Before is not null || one.After is not null);
+        return [.. changed.OrderBy(one => one.Key, KeyBytes.Order)];
+    }
+
+    /// <summary>Returns why an undo may do something else than the user expects; null if there is no
+    /// reason.</summary>
+    private static string? FindSurprise(
+        ListedCommand undo, ChangeRecord change, List<Difference> differences)
+    {
+        if (change.Undoes > 0)
+        {
+            return $"Revision {undo.Revision} is itself the undo of revision {change.Undoes}, so undoing it "
+                + "would apply that change again.";
+        }
+
+        if (change.IsFragment)
+        {
+            return $"Revision {undo.Revision} is one of the items that were piped to a drive's command, and "
+                + "the revisions of the other items are unknown. So an undo would revert only this item.";
+        }
+
+        var outside = differences.Select(one => one.Key).FirstOrDefault(key => !undo.Listed.Contains(key));
+        return outside is null
+            ? null
+            : $"Revision {undo.Revision} has also changed keys that were not listed, such as "
+            + $"'{KvText.Decode(outside)}'.";
+    }
+}
