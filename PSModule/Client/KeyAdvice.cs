@@ -17,12 +17,6 @@ internal static class KeyAdvice
         return new KvNotFoundException(KvErrorId.KeyNotFound, $"The key '{name}' does not exist.{hint}");
     }
 
-    /// <summary>Returns a warning if the value for a single key looks like a prefix or a pattern, otherwise null.</summary>
-    public static string? ForOne(string key) =>
-        IsFolder(key) ? $"'{key}' is used as a single key. To select all keys that begin with it, add -Prefix."
-        : key.IndexOfAny(['*', '?']) >= 0 ? $"'{key}' is used as a single key, not as a pattern."
-        : null;
-
     /// <summary>The error for a prefix that ends in a letter or a digit, and reaches beyond its
     /// folder.</summary>
     /// <param name="name">The prefix.</param>

@@ -16,7 +16,7 @@ internal sealed class KeyRange(byte[] start, byte[]? end, WildcardPattern? filte
     /// <summary>One character of a pattern with the backtick that escapes it, a range such as [0-9], or
     /// brackets that can be a set as well as a part of a name, such as [ab]. Nobody writes a set of one
     /// character, and brackets with a colon enclose an IPv6 address.</summary>
-    private const string PatternPart = @"`[*?\[\]`]|\[(\w-\w)+\]|\[(?<ambiguous>[^\[\]`*?:]{2,})\]|.";
+    private const string PatternPart = @"`[*?\[\]`]|`/\z|\[(\w-\w)+\]|\[(?<ambiguous>[^\[\]`*?:]{2,})\]|.";
 
     public byte[] Start => start;
 
@@ -59,7 +59,7 @@ internal sealed class KeyRange(byte[] start, byte[]? end, WildcardPattern? filte
 
     /// <summary>Selects the keys with a prefix from an argument. A typed prefix may end in *, as in app* or
     /// *, to state that it means every key with this beginning. A piped prefix is exact.</summary>
-    /// <exception cref="KvValueException">The prefix is empty.</exception>
+    /// <exception cref="KvValueException">The prefix is empty, or a pattern.</exception>
     public static KeyRange UserPrefix(string? prefix, bool isTyped = true)
     {
         if (prefix is not { Length: > 0 })
@@ -67,16 +67,31 @@ internal sealed class KeyRange(byte[] start, byte[]? end, WildcardPattern? filte
             throw KvValueException.InvalidArgument("The prefix is empty. To select all keys, use *.");
         }
 
-        if (isTyped && EndsInStar(prefix))
+        var selection = isTyped ? Selection.Parse(prefix) : new(prefix, prefix, SelectionForm.Name);
+        if (selection.Form == SelectionForm.Pattern)
         {
-            return Prefix(prefix.Substring(0, prefix.Length - 1));
+            throw KvValueException.InvalidArgument(
+                $"A prefix cannot be a pattern such as '{prefix}'. {Selection.Escape}");
         }
 
-        var bytes = KvText.Encode(isTyped ? WithoutEscape(prefix) : prefix);
-        return new(bytes, KeyBytes.PrefixEnd(bytes), null, Prefix(bytes).Description)
+        var range = Prefix(selection.Name);
+        return new(range.Start, range.End, null, range.Description)
         {
-            FolderName = IsFolderName(prefix) ? prefix : null,
+            FolderName = selection.IsBareFolderName ? selection.Name : null,
         };
+    }
+
+    /// <summary>Selects exactly one key. A piped key is exact.</summary>
+    /// <param name="forMany">How the user can select several keys instead.</param>
+    /// <exception cref="KvValueException">A typed text has a star or a final slash.</exception>
+    public static KeyRange OneKey(string text, bool isTyped, string forMany)
+    {
+        var selection = isTyped ? Selection.Parse(text) : new(text, text, SelectionForm.Name);
+        return selection.Form == SelectionForm.Name
+            ? Single(selection.Name)
+            : throw KvValueException.InvalidArgument(
+                $"'{text}' stands for several keys, but the command would use only one. {forMany} "
+                + Selection.Escape);
     }
 
     /// <summary>Selects a folder if the text ends in a slash, a prefix if a typed text ends in *, and
@@ -90,24 +105,13 @@ internal sealed class KeyRange(byte[] start, byte[]? end, WildcardPattern? filte
             return text.EndsWith("/", StringComparison.Ordinal) ? Prefix(text) : Single(text);
         }
 
-        var range = Pattern(text.EndsWith("/", StringComparison.Ordinal) ? text + "*" : text);
+        var range = Pattern(Selection.Parse(text).Form == SelectionForm.Folder ? text + "*" : text);
         return range.Filter is null
             ? range
             : throw KvValueException.InvalidArgument(
                 $"'{text}' is a pattern. Specify a key or a folder. If the * or ? is part of the key, "
                 + "write a backtick before it.");
     }
-
-    /// <summary>True if the text ends in a * that has no backtick before it.</summary>
-    public static bool EndsInStar(string text) =>
-        text.EndsWith("*", StringComparison.Ordinal) && !text.EndsWith("`*", StringComparison.Ordinal);
-
-    /// <summary>Removes the backtick before a * at the end.</summary>
-    public static string WithoutEscape(string text) =>
-        text.EndsWith("`*", StringComparison.Ordinal) ? text.Remove(text.Length - 2, 1) : text;
-
-    public static bool IsFolderName(string prefix) =>
-        prefix.Length > 0 && char.IsLetterOrDigit(prefix[prefix.Length - 1]);
 
     /// <summary>Creates a range from the server's start and end keys, and describes it as a prefix if it is one.</summary>
     public static KeyRange Between(byte[] start, byte[]? end) =>
@@ -123,12 +127,13 @@ internal sealed class KeyRange(byte[] start, byte[]? end, WildcardPattern? filte
     /// <summary>Selects keys by a case-sensitive pattern with * or ?, or otherwise a single key. Brackets are
     /// ordinary characters, because keys such as users[0] and [::1]:80 are common. Only in a pattern do they
     /// enclose ranges such as [0-9].</summary>
-    /// <exception cref="KvValueException">The brackets of a pattern have two meanings.</exception>
+    /// <exception cref="KvValueException">The brackets of a pattern have two meanings, or the text is a
+    /// folder.</exception>
     public static KeyRange Pattern(string pattern)
     {
         if (pattern.IndexOfAny(PatternCharacters) < 0)
         {
-            return Single(pattern);
+            return OneKey(pattern, isTyped: true, $"For the keys of the folder, write '{pattern}*'.");
         }
 
         var matches = Regex.Matches(pattern, PatternPart, RegexOptions.Singleline).Cast<Match>().ToList();
@@ -163,7 +168,12 @@ internal sealed class KeyRange(byte[] start, byte[]? end, WildcardPattern? filte
 
     private static bool IsWildcard(string part) => part is "*" or "?" || part.Length > 2;
 
-    private static string Escaped(string part) => part is "[" or "]" or "`" ? "`" + part : part;
+    private static string Escaped(string part) => part switch
+    {
+        "[" or "]" or "`" => "`" + part,
+        "`/" => "/",
+        _ => part,
+    };
 
     private static string Unescaped(string part) => part.Length == 2 ? part.Substring(1) : part;
 }

@@ -71,11 +71,11 @@ function Set-Secret {
                 $rows = @(Get-KvKey "${prefix}value/" -Prefix -KeysOnly -Connection $connection)
                 if ($spelling = Find-Spelling "${prefix}value/" $Name $rows) {
                     $key = "${prefix}value/$spelling"
-                    $guard = New-KvCompare $key -Exists
+                    $guard = New-KvCompare (Format-ExactKey $key) -Exists
                 }
                 elseif ($spelling = Find-Spelling $prefix $Name (Get-OuterSecretRow)) {
                     $key = "$prefix$spelling"
-                    $guard = New-KvCompare $key -Exists
+                    $guard = New-KvCompare (Format-ExactKey $key) -Exists
                 }
                 else {
                     # Any secret that was created after the listing may have this name in another spelling.
@@ -126,8 +126,8 @@ function Remove-Secret {
                 $null = Get-KvKey -LiteralKey $key -KeysOnly -Connection $connection
             }
             $null = Invoke-KvTransaction -Connection $connection -Then @(
-                New-KvOperation Remove $key
-                New-KvOperation Remove $infoKey)
+                New-KvOperation Remove (Format-ExactKey $key)
+                New-KvOperation Remove (Format-ExactKey $infoKey))
         }
     }
     catch { $PSCmdlet.WriteError($_) }
@@ -204,6 +204,9 @@ function Write-SecretKey([string] $Key, [hashtable] $Stored, [object] $Guard, [o
     $put = New-KvOperation Put $Key $Stored -AsJson
     (Invoke-KvTransaction -Connection $connection -If $Guard -Then $put, $PutInfo).Succeeded
 }
+
+# The name of a secret may have a star or a final slash, which would otherwise stand for several keys.
+function Format-ExactKey([string] $Key) { $Key -replace '[*?]|/$', '`$0' }
 
 # Returns the key of a secret, or the key that a new secret with this name would get.
 function Resolve-SecretKey([string] $Name) {

@@ -85,9 +85,13 @@ internal sealed class PrefixChanges(ClusterClient client, KvChangeOptions? optio
         string prefix, [CallerArgumentExpression(nameof(prefix))] string? name = null)
     {
         var bytes = Ranges.Key(prefix, name);
-        return char.IsLetterOrDigit(prefix[^1])
-            ? throw new ArgumentException($"the prefix must end in a separator, as in '{prefix}/'", name)
-            : bytes;
+        if (Selection.IsFolderName(prefix) || prefix.EndsWith('*'))
+        {
+            var folder = prefix.TrimEnd('*', '/');
+            throw new ArgumentException($"the prefix must end in a separator, as in '{folder}/'", name);
+        }
+
+        return bytes;
     }
 
     private async Task<IReadOnlyList<KvChange>> WriteAsync(Intent intent)

@@ -31,7 +31,11 @@ internal sealed class ChangesCommand : CtlCommand
     {
         Invocation.Require(run.Words.Length == 1, "changes command needs one key or prefix");
         Invocation.Require(run.Get(_limit) >= 0, "--limit must not be negative");
-        var (key, end) = KeyRange.Of(run.Words[0], null, run.Get(_prefix), isFromKey: false);
+        var selection = KeyRange.WithoutStar(run.Words[0]);
+        Invocation.Require(
+            selection.Form != SelectionForm.Folder || run.Get(_prefix),
+            $"for the changes of a folder, add --prefix. {Selection.Escape}");
+        var (key, end) = KeyRange.Of(selection.Name, null, run.Get(_prefix), isFromKey: false);
         using var connection = await run.ConnectAsync();
         var list = new ChangeList(connection.Core, new() { Key = key.ToCore(), RangeEnd = end.ToCore() });
         var left = run.Get(_limit) > 0 ? run.Get(_limit) : long.MaxValue;

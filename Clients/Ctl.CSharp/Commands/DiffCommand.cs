@@ -24,11 +24,12 @@ internal sealed class DiffCommand : CtlCommand
     public override async Task RunAsync(Invocation run)
     {
         Invocation.Require(run.Words.Length is 1 or 2, "diff command needs one or two revisions");
+        var prefix = KeyRange.WithoutStar(run.Get(_prefix)).Name;
         using var connection = await run.ConnectAsync();
         var first = await RevisionAsync(connection, run.Words[0]);
         var second = run.Words.Length == 2 ? await RevisionAsync(connection, run.Words[1]) : 0;
-        var old = await ReadAsync(connection, run.Get(_prefix), first);
-        var current = await ReadAsync(connection, run.Get(_prefix), second);
+        var old = await ReadAsync(connection, prefix, first);
+        var current = await ReadAsync(connection, prefix, second);
         var changes = old.Keys.Union(current.Keys)
             .Select(key => (Old: old.GetValueOrDefault(key), New: current.GetValueOrDefault(key)))
             .Where(change => change.Old?.Value != change.New?.Value)

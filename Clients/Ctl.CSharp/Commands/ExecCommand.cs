@@ -64,7 +64,8 @@ internal sealed class ExecCommand : CtlCommand
         Invocation.Require(prefixes.Length > 0, "exec needs --prefix, such as --prefix env/");
         Invocation.Require(!prefixes.Contains(""), "--prefix is empty: check that its variable is set");
         // Otherwise "env" would also select the keys of "env-prod/".
-        return Array.ConvertAll(prefixes, text => char.IsLetterOrDigit(text[^1]) ? text + "/" : text);
+        var folders = Array.ConvertAll(prefixes, KeyRange.WithoutStar);
+        return Array.ConvertAll(folders, one => one.IsBareFolderName ? one.Name + "/" : one.Name);
     }
 
     private async Task<Dictionary<string, string>> ReadVariablesAsync(Invocation run, string[] prefixes)

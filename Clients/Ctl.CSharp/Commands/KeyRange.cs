@@ -14,6 +14,19 @@ internal static class KeyRange
         !words.Contains("") || ProgramName.IsEtcdctl,
         $"a key is empty: check that its variable is set; to select all keys, use \"{forAll}\"");
 
+    /// <summary>Returns the key or prefix for one of kvctl's own commands that has no use for a star. The
+    /// commands of etcdctl take each character as a part of the key.</summary>
+    /// <exception cref="CtlException">The text has a star.</exception>
+    public static Selection WithoutStar(string text)
+    {
+        var selection = Selection.Parse(text);
+        Invocation.Require(
+            !selection.HasStar,
+            $"this command takes no pattern such as '{KeyText.Printable(text)}': use --prefix without a "
+            + $"star. {Selection.Escape}");
+        return selection;
+    }
+
     /// <summary>Returns the range for the flag --all.</summary>
     /// <param name="hasOtherSelection">Whether there is also a key, or a flag that needs one.</param>
     /// <exception cref="CtlException">There is another selection.</exception>

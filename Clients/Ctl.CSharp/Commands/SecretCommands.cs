@@ -83,7 +83,7 @@ internal sealed class SecretGetCommand()
 internal sealed class SecretClearCommand : SecretCommand
 {
     private readonly Flag<bool> _prefix =
-        Flag.Switch("prefix", "Clear all secrets whose keys start with the given key.");
+        Flag.Switch("prefix", "Clear all secrets in a folder such as app/, or with a beginning such as app*.");
 
     public SecretClearCommand()
         : base("clear", "Destroys the earlier versions of a secret.", "[options] <key>") => Add(_prefix);
@@ -95,8 +95,9 @@ internal sealed class SecretClearCommand : SecretCommand
 
     public override async Task RunAsync(Invocation run)
     {
-        var key = KvText.Encode(KeyOf(run));
+        var key = KvText.Encode(run.Get(_prefix) ? PrefixOf(KeyOf(run)) : KeyOf(run));
         var end = run.Get(_prefix) ? KeyBytes.PrefixEnd(key) : null;
+        key = KeyBytes.PrefixStart(key);
         using var connection = await run.ConnectAsync();
         var cleared = await SecretsOf(connection).ClearAsync(key, end);
         // After a typing error, the user would believe that a leaked secret is gone.
@@ -105,5 +106,16 @@ internal sealed class SecretClearCommand : SecretCommand
             $"found no secret and no earlier version for {KeyText.Printable(KeyBytes.Describe(key, end))}",
             ExitCode.Error);
         run.Output.Line($"{cleared.Destroyed}");
+    }
+
+    /// <summary>No read shows the removed secrets outside a folder, so the prefix must say what it
+    /// means.</summary>
+    private static string PrefixOf(string text)
+    {
+        var prefix = Selection.Parse(text);
+        Invocation.Require(!prefix.IsBareFolderName, KeyText.Printable(prefix.DescribeAmbiguity()));
+        Invocation.Require(
+            prefix.Form != SelectionForm.Pattern, $"a prefix cannot be a pattern. {Selection.Escape}");
+        return prefix.Name;
     }
 }

@@ -25,8 +25,10 @@ internal abstract class SecurityCommand(string name, string help, string usage =
 
         var text = run.Words[0];
         Invocation.Require(text.Length > 0, "the key is empty: check that its variable is set");
-        var key = KvText.Encode(text);
-        return run.Get(prefix) || text.EndsWith('/') ? KeyBytes.PrefixRange(key) : new() { Key = key };
+        var selection = KeyRange.WithoutStar(text);
+        var key = KvText.Encode(selection.Name);
+        var isPrefix = run.Get(prefix) || selection.Form == SelectionForm.Folder;
+        return isPrefix ? KeyBytes.PrefixRange(key) : new() { Key = key };
     }
 
     /// <summary>Prints a line with tabs for each row, a table, or an array in JSON.</summary>

@@ -121,8 +121,8 @@ export function releaseLines(name, key, createRevision) {
 export function deleteLines(key, modRevision, comment) {
   return {
     kvctl: transaction([`mod(${goText(key)}) = "${modRevision}"`], [`del -- ${goText(key)}`], comment),
-    powershell: `Invoke-KvTransaction -If (New-KvCompare ${powershellText(key)} -ModRevision ${modRevision})`
-      + ` -Then (New-KvOperation Remove ${powershellText(key)})`,
+    powershell: `Invoke-KvTransaction -If (New-KvCompare ${powershellKey(key)} -ModRevision ${modRevision})`
+      + ` -Then (New-KvOperation Remove ${powershellKey(key)})`,
   };
 }
 
@@ -154,12 +154,18 @@ function plannedTransaction({ keys }, comment) {
 
 /** Quotes a prefix for PowerShell. Unless the prefix is a folder, the module needs a * after it. */
 export function powershellPrefix(bytes) {
-  return powershellText(bytes.endsWith('/') ? bytes : `${bytes}*`);
+  const exact = bytes.replace(/[*?]/g, '`$&');
+  return powershellText(bytes.endsWith('/') ? exact : `${exact}*`);
+}
+
+/** Quotes one key for a cmdlet that would take a wildcard or a final slash for several keys. */
+export function powershellKey(bytes) {
+  return powershellText(bytes.replace(/[*?]|\/$/g, '`$&'));
 }
 
 /** Saves all keys in a folder to a file. secrets is "Include" or "Exclude"; empty if there are none. */
 export function exportLines(folder, file, secrets) {
-  const prefix = folder === '' ? '' : ` -Prefix ${powershellText(folder)}`;
+  const prefix = folder === '' ? '' : ` -Prefix ${powershellText(folder.replace(/[*?]/g, '`$&'))}`;
   return { powershell: `Export-KvKey ${powershellText(file)}${prefix}${secrets && ` -${secrets}Secrets`}` };
 }
 

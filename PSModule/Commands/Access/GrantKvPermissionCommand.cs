@@ -20,8 +20,6 @@ public sealed class GrantKvPermissionCommand : PermissionCommandBase
     [NotEmpty]
     public KvAccess Access { get; set; }
 
-    private protected override bool RefusesPatterns => true;
-
     private protected override void Change(string role, KeyRange keys)
     {
         if (keys.FolderName is { } name)

@@ -1,5 +1,4 @@
 using System.Management.Automation;
-using System.Text.RegularExpressions;
 using Kv.PowerShell.Client;
 using Kv.PowerShell.Errors;
 using Kv.PowerShell.Model;
@@ -10,9 +9,6 @@ namespace Kv.PowerShell.Commands;
 public abstract class PermissionCommandBase : KvConnectedCommandBase
 {
     private protected const string ByPermission = "InputObject";
-
-    private static readonly Regex Wildcard = new("(?<!`)[*?]");
-    private static readonly Regex EscapedWildcard = new("`([*?])");
 
     /// <summary>The names of the roles. For a piped permission, the default is its own role.</summary>
     [Parameter(ParameterSetName = "Key", Mandatory = true, Position = 0, ValueFromPipeline = true,
@@ -65,9 +61,6 @@ public abstract class PermissionCommandBase : KvConnectedCommandBase
 
     private protected override bool FollowsInput => true;
 
-    /// <summary>False for a revocation, which must reach every permission that exists.</summary>
-    private protected virtual bool RefusesPatterns => false;
-
     private protected override void ProcessItem()
     {
         if (InputObject is { } permission)
@@ -77,12 +70,6 @@ public abstract class PermissionCommandBase : KvConnectedCommandBase
         }
 
         var keys = Keys();
-        var looksLikeFolder = keys.IsSingle && Key.EndsWith("/", StringComparison.Ordinal);
-        if (looksLikeFolder && KeyAdvice.ForOne(Key) is { } advice)
-        {
-            WriteWarning(advice);
-        }
-
         ForEach(Role, role => Change(role, keys));
     }
 
@@ -95,24 +82,17 @@ public abstract class PermissionCommandBase : KvConnectedCommandBase
             return KeyRange.Interval(From, To);
         }
 
-        var endsInStar = KeyRange.EndsInStar(Key);
-        var text = endsInStar ? Key.Substring(0, Key.Length - 1) : Key;
-        if (RefusesPatterns && Wildcard.IsMatch(text))
+        var selection = Selection.Parse(Key);
+        if (selection.Form == SelectionForm.Pattern || selection.HasQuestionMark)
         {
-            End(
-                KvValueException.InvalidArgument(
-                    $"A permission cannot cover a pattern such as '{Key}'. Nothing was changed. Grant each "
-                    + "prefix separately, such as 'prod/shop/*' and 'test/shop/*'. If the * or ? is part of "
-                    + "the key, write a backtick before it."),
-                Key);
+            throw KvValueException.InvalidArgument(
+                $"A permission cannot cover a pattern such as '{Key}'. Nothing was changed. Name each "
+                + "prefix separately, such as 'prod/shop/*' and 'test/shop/*'. If the * or ? is part of "
+                + "the key, write a backtick before it.");
         }
 
-        var literal = EscapedWildcard.Replace(text, "$1");
-        if (endsInStar)
-        {
-            return KeyRange.Prefix(literal);
-        }
-
-        return Prefix ? KeyRange.UserPrefix(literal, isTyped: false) : KeyRange.Single(literal);
+        return Prefix || selection.HasStar
+            ? KeyRange.UserPrefix(Key)
+            : KeyRange.OneKey(Key, isTyped: true, "For the keys of the folder, add -Prefix.");
     }
 }

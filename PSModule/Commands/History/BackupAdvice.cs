@@ -52,7 +52,7 @@ internal sealed record BackupAdvice(BackupListing[] Timeline, DateTime Time)
         var start = Range is { } range ? KvText.Decode(range.Start) : string.Empty;
         var keys = Range is { IsSingle: true } ? Quoted(start)
             : start.Trim('\0').Length > 0 && Range!.End!.SequenceEqual(KeyRange.Prefix(start).End!)
-                ? Quoted(KeyRange.IsFolderName(start) ? start + "*" : start) + " -Prefix"
+                ? Quoted(Selection.IsFolderName(start) ? start + "*" : start) + " -Prefix"
             : "FOLDER/";
         var keyFile = KeyFile is not null ? Quoted(KeyFile)
             : holder.IsEncrypted && !HasSavedKey ? "KEYFILE"

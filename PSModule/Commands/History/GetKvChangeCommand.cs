@@ -29,9 +29,7 @@ public sealed class GetKvChangeCommand : KvConnectedCommandBase
     private protected override void ProcessItem() => Try(Key, () =>
     {
         var isTyped = !IsPiped(nameof(Key));
-        var isPrefix = Prefix || Key.EndsWith("/", StringComparison.Ordinal)
-            || (isTyped && KeyRange.EndsInStar(Key));
-        var range = isPrefix ? KeyRange.UserPrefix(Key, isTyped) : KeyRange.Single(Key);
+        var range = Prefix ? KeyRange.UserPrefix(Key, isTyped) : KeyRange.KeyOrFolder(Key, isTyped);
         var list = new ChangeList(Used.Client.Core, new() { Key = range.Start, RangeEnd = range.End });
         var (count, total) = (0, new StrongBox<int>());
         while (Send((_, call) => list.NextAsync(call)) is { } changes)
@@ -44,7 +42,7 @@ public sealed class GetKvChangeCommand : KvConnectedCommandBase
         total.Value = count;
 
         // A rollback of "app" instead of "app/" would otherwise do nothing, and report nothing.
-        if (count == 0 && !isPrefix)
+        if (count == 0 && range.IsSingle)
         {
             throw new KvNotFoundException(
                 KvErrorId.KeyNotFound,

@@ -34,9 +34,10 @@ public sealed class GetKvKeyHistoryCommand : KvConnectedCommandBase
         var form = AsJson ? ValueForm.Json : AsByteStream ? ValueForm.Bytes : ValueForm.Text;
         var history =
             Send((client, call) => ChangeList.ReadHistoryAsync(client.Core, KvText.Encode(key), call));
-        if (history.Count == 0 && KeyAdvice.ForOne(key) is { } advice)
+        if (history.Count == 0 && Selection.Parse(key).Form != SelectionForm.Name && !IsPiped(nameof(Key)))
         {
-            WriteWarning(advice);
+            throw KvValueException.InvalidArgument(
+                $"No key is named '{key}'. For the history of several keys, use Get-KvChange.");
         }
 
         foreach (var record in history)

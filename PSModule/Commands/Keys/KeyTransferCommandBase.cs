@@ -123,18 +123,23 @@ public abstract class KeyTransferCommandBase : ChangeCommandBase
     /// name, whichever of the two arguments has the slash.</summary>
     private string NewPrefix(KeyRange range)
     {
-        if (!IsPiped(nameof(Destination)) && KeyRange.EndsInStar(Destination))
+        var destination = Destination;
+        if (!IsPiped(nameof(Destination)))
         {
-            return Destination.Substring(0, Destination.Length - 1);
+            destination = KvText.Decode(KeyRange.UserPrefix(Destination).Beginning);
+            if (Selection.Parse(Destination).HasStar)
+            {
+                return destination;
+            }
         }
 
         var isSourceFolder = range.Beginning.LastOrDefault() == '/';
-        if (isSourceFolder && KeyRange.IsFolderName(Destination))
+        if (isSourceFolder && Selection.IsFolderName(destination))
         {
-            return Destination + "/";
+            return destination + "/";
         }
 
-        var hasExtraSlash = range.FolderName is not null && Destination.Last() == '/';
-        return hasExtraSlash ? Destination.Substring(0, Destination.Length - 1) : Destination;
+        var hasExtraSlash = range.FolderName is not null && destination.Last() == '/';
+        return hasExtraSlash ? destination.Substring(0, destination.Length - 1) : destination;
     }
 }

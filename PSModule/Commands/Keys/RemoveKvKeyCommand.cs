@@ -39,13 +39,13 @@ public sealed class RemoveKvKeyCommand : KeySelectionCommandBase, ICommented
 
     private protected override void ProcessItem()
     {
-        if ((Selection == ByKey && Key is null) || (Selection == ByRange && From is null && To is null))
+        if ((SelectingSet == ByKey && Key is null) || (SelectingSet == ByRange && From is null && To is null))
         {
             End(NothingNamed(), null);
         }
 
         var ranges = Ranges();
-        if (Selection == ByRow)
+        if (SelectingSet == ByRow)
         {
             ranges = [.. ranges.Where((_, at) => !LeavesOut(InputObject![at]))];
         }

@@ -18,7 +18,7 @@ public sealed class WaitKvKeyCommand : KvStreamingCommandBase
 {
     private static readonly object TooLate = new();
 
-    /// <summary>The key. No wildcards.</summary>
+    /// <summary>The key. A star or a final slash is refused, unless a backtick precedes it.</summary>
     [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
     [AllowNull, AllowEmptyString]
     [NotEmpty]
@@ -56,12 +56,8 @@ public sealed class WaitKvKeyCommand : KvStreamingCommandBase
     {
         var elapsed = Stopwatch.StartNew();
         var isLate = false;
-        if (KeyAdvice.ForOne(Key) is { } advice)
-        {
-            WriteWarning(advice);
-        }
-
-        var request = new WatchCreateRequest { Key = KvText.Encode(Key), ProgressNotify = true };
+        var key = KeyRange.OneKey(Key, !IsPiped(nameof(Key)), "To follow several keys, use Watch-KvKey.");
+        var request = new WatchCreateRequest { Key = key.Start, ProgressNotify = true };
         using var watch = new StateWatch(Used.Client.Core, request, ReloadAfter.Compaction)
         {
             OutageLimit = OutageLimit,

@@ -117,12 +117,6 @@ public sealed class WatchKvKeyCommand : KvStreamingCommandBase
             _ => Key!.Select(KeyRange.Pattern),
         }];
         _ranges.AddRange(ranges);
-        if (Key is not null && !Prefix)
-        {
-            // A watch of such a key would never emit anything and give no hint.
-            Key.Where((_, i) => ranges[i].IsSingle).Select(KeyAdvice.ForOne).OfType<string>()
-                .ToList().ForEach(WriteWarning);
-        }
     });
 
     private protected override void TakeForJob() => Take();

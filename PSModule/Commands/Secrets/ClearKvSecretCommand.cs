@@ -44,8 +44,7 @@ public sealed class ClearKvSecretCommand : KvConnectedCommandBase
             return range;
         }
 
-        var message = $"The prefix '{name}' may also select secrets outside its folder. Write '{name}/' for "
-            + $"the folder, or '{name}*' for every key that begins with '{name}'.";
+        var message = Selection.Parse(name).DescribeAmbiguity();
         throw new KvValueException(KvErrorId.PrefixAmbiguous, ErrorCategory.InvalidArgument, message);
     }
 

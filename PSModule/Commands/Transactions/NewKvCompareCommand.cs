@@ -121,6 +121,9 @@ public sealed class NewKvCompareCommand : KvCommandBase
             return KeyRange.Single(Unchanged.RawKey);
         }
 
-        return Prefix ? KeyRange.UserPrefix(Key, !MyInvocation.ExpectingInput) : KeyRange.Single(Key);
+        var isTyped = !MyInvocation.ExpectingInput;
+        return Prefix
+            ? KeyRange.UserPrefix(Key, isTyped)
+            : KeyRange.OneKey(Key, isTyped, "For all keys with a prefix, add -Prefix.");
     }
 }

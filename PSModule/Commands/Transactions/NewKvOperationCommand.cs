@@ -84,7 +84,10 @@ public sealed class NewKvOperationCommand : KvCommandBase
             }
 
             SavedRows.RequireValue(isPut && !_isValueTyped ? Engine.PipedItem(this) : null, Key);
-            var keys = Prefix ? KeyRange.UserPrefix(Key, !MyInvocation.ExpectingInput) : KeyRange.Single(Key);
+            var isTyped = !MyInvocation.ExpectingInput;
+            var keys = Prefix
+                ? KeyRange.UserPrefix(Key, isTyped)
+                : KeyRange.OneKey(Key, isTyped && !isPut, "For all keys with a prefix, add -Prefix.");
             var write = isPut ? KeyWrite.Of(keys.Start, Value, Secret, AsJson, KvValue.DepthDefault) : null;
             var operation =
                 new KvOperation(Type, keys, write is null ? null : write with { Lease = LeaseId });

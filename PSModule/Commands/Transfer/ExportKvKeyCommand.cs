@@ -294,7 +294,7 @@ public sealed class ExportKvKeyCommand : KvConnectedCommandBase
     private IEnumerable<(string Key, byte[] Value, bool IsLiteral)> PlainRows(
         KeyRange range, string path, RangePager pager)
     {
-        var keepsKeys = Prefix.Length == 0 || KeyRange.EndsInStar(Prefix);
+        var keepsKeys = Prefix.Length == 0 || Selection.Parse(Prefix).HasStar;
         var removed = keepsKeys ? 0 : KvText.Decode(range.Start).Length;
         var limits = new FileLimits(Separator);
         foreach (var row in Rows(range, path, pager))

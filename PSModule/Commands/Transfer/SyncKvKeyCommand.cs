@@ -97,6 +97,8 @@ public sealed class SyncKvKeyCommand : KeyFileCommandBase
     [Parameter]
     public SwitchParameter ShowValue { get; set; }
 
+    private KeyPrefix Destination => field ??= new(Prefix, Separator);
+
     private protected override string? ConflictAdvice =>
         Plan is null ? null : "Save a new plan with Sync-KvKey -OutPlan, and review it.";
 
@@ -214,9 +216,8 @@ public sealed class SyncKvKeyCommand : KeyFileCommandBase
 
     private void SyncFiles()
     {
-        var prefix = new KeyPrefix(Prefix, Separator);
-        var layers =
-            ReadLayers((file, key) => file.IsExact ? RequirePrefix(file.FullName, key) : prefix.KeyOf(key));
+        var layers = ReadLayers(
+            (file, key) => file.IsExact ? RequirePrefix(file.FullName, key) : Destination.KeyOf(key));
         Sync(string.Join(", ", Files), layers.Rows(), layers);
     }
 
@@ -240,7 +241,7 @@ public sealed class SyncKvKeyCommand : KeyFileCommandBase
         }
 
         var source = new KeyPrefix(_sources.Single(), Separator).Folder;
-        var destination = new KeyPrefix(Prefix, Separator).Folder;
+        var destination = Destination.Folder;
         if (source.StartsWith(destination, StringComparison.Ordinal)
             || destination.StartsWith(source, StringComparison.Ordinal))
         {
@@ -275,7 +276,7 @@ public sealed class SyncKvKeyCommand : KeyFileCommandBase
             };
         }
 
-        var folder = KvText.Encode(Delete ? Prefix : new KeyPrefix(Prefix, Separator).Folder);
+        var folder = KvText.Encode(Delete ? Destination.Name : Destination.Folder);
         var intent = new SyncIntent(wanted)
         {
             Folder = Delete || OutPlan is not null ? folder : null,
@@ -353,7 +354,7 @@ public sealed class SyncKvKeyCommand : KeyFileCommandBase
     /// <summary>Piped keys and the format Exact have full names, so -Prefix only limits which keys may
     /// change.</summary>
     private string RequirePrefix(string source, string key) =>
-        key.StartsWith(Prefix, StringComparison.Ordinal)
+        key.StartsWith(Destination.Name, StringComparison.Ordinal)
         ? key
         : throw KeyFile.Invalid($"{source}: the key '{key}' does not begin with '{Prefix}'.");
 }

@@ -5,17 +5,13 @@ import { call, loadSettings, mayWrite, settings } from '../api.js';
 import { after, fromText, interval, label, labelled } from '../bytes.js';
 import { Pending, notifyFailure, proposeChange } from '../change.js';
 import { byName } from '../cluster.js';
-import { kvctl, powershellPrefix, powershellText, withArguments } from '../commands.js';
+import { kvctl, powershellKey, powershellPrefix, powershellText, withArguments } from '../commands.js';
 import { emptyState, fill, make, menu, showCount, table, update, updateTable } from '../dom.js';
 import { poll } from '../live.js';
 
 export const title = 'Users';
 
 const kinds = { READ: 'read', WRITE: 'write', READWRITE: 'read and write' };
-
-/** Quotes a key or prefix for the cmdlets of permissions, which take * and ? literally only after a backtick. */
-const permissionKey = key => powershellText(key.replace(/[*?]/g, '`$&'));
-const permissionPrefix = prefix => powershellPrefix(prefix.replace(/[*?]/g, '`$&'));
 
 /** How often to ask whether users or roles have changed. */
 const refreshMs = 3_000;
@@ -309,7 +305,7 @@ export async function show(element, parameters, signal) {
       },
       lines() {
         const [flag, parameter] = isPrefix.checked ? [' --prefix', ' -Prefix'] : ['', ''];
-        const keys = (isPrefix.checked ? permissionPrefix : permissionKey)(target());
+        const keys = (isPrefix.checked ? powershellPrefix : powershellKey)(target());
         const words = [fromText(role), combined().toLowerCase(), target()];
         const kvctl = isPrefix.checked && target() === ''
           ? withArguments('role grant-permission --all', words.slice(0, 2))
@@ -332,9 +328,9 @@ export async function show(element, parameters, signal) {
   function revokePermission(role, { key = '', range_end: rangeEnd = '' }) {
     const [start, end] = [atob(key), atob(rangeEnd)];
     // A single zero byte means that the range has no start or no end.
-    const [flag, words, selection] = end === '' ? ['', [start], permissionKey(start)]
+    const [flag, words, selection] = end === '' ? ['', [start], powershellKey(start)]
       : start === '\0' && end === '\0' ? [' --all', [], "'*' -Prefix"]
-        : end === after(start) ? [' --prefix', [start], `${permissionPrefix(start)} -Prefix`]
+        : end === after(start) ? [' --prefix', [start], `${powershellPrefix(start)} -Prefix`]
           : end === '\0' ? [' --from-key', [start], `-From ${powershellText(start)}`]
             : ['', [start, end], `-From ${powershellText(start)} -To ${powershellText(end)}`];
     return proposeChange('Revoke a permission', {
