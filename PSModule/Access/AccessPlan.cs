@@ -22,12 +22,26 @@ internal sealed record AccessStep(bool Adds, string? User, string? Role)
 }
 
 /// <summary>Decides how a cluster gets the users and roles of a file. etcd's API has no transactions for
-/// them, so all additions come first: an interrupted sync then takes no access away that the file
-/// grants.</summary>
+/// them, so the order of the steps matters: at no time does a user have access that neither the earlier state
+/// nor the file grants. Apart from that, additions come first, so that an interruption rarely takes access
+/// away.</summary>
 internal sealed class AccessPlan(AccessPolicy current, AccessPolicy wanted, bool deletes)
 {
+    private enum Phase
+    {
+        HarmlessAdditions,
+        RemovalsOfHolders,
+
+        /// <summary>Would have reached a user who loses the role.</summary>
+        RemainingPermissions,
+        RemovalsOfPermissions,
+
+        /// <summary>Would have got a permission that the role loses.</summary>
+        RemainingHolders,
+    }
+
     public List<AccessStep> Steps { get; } =
-        [.. Additions(current, wanted), .. deletes ? Removals(current, wanted) : []];
+        Order([.. Additions(current, wanted), .. deletes ? Removals(current, wanted) : []], current);
 
     public bool AddsRoot => Steps.Contains(new(Adds: true, AccessPolicy.Root, Role: null));
 
@@ -48,6 +62,35 @@ internal sealed class AccessPlan(AccessPolicy current, AccessPolicy wanted, bool
             ? $"the user '{loser}' would lose the role root, which this sync needs. Add it to the file, or "
                 + "connect as root"
             : null;
+    }
+
+    /// <summary>Returns the grants that the file withdraws from the users and roles that it lists, if the
+    /// sync may not remove them.</summary>
+    public IEnumerable<AccessStep> FindKeptWithdrawals() => Removals(current, wanted).Where(
+        step => !deletes && step is ({ User: not null, Role: not null } or { Range: not null }));
+
+    private static List<AccessStep> Order(List<AccessStep> steps, AccessPolicy current)
+    {
+        var removals = steps.FindAll(static step => !step.Adds);
+        HashSet<string> losingHolders = [];
+        foreach (var step in removals.Where(static step => step.User is not null))
+        {
+            losingHolders.UnionWith(step.Role is null ? current.Users[step.User!] : [step.Role]);
+        }
+
+        HashSet<string> losingPermissions =
+            [.. removals.Where(static step => step.Range is not null).Select(static step => step.Role!)];
+        return [.. steps.OrderBy(PhaseOf)];
+
+        Phase PhaseOf(AccessStep step) => step switch
+        {
+            { Adds: false, User: not null } => Phase.RemovalsOfHolders,
+            { Adds: false } => Phase.RemovalsOfPermissions,
+            { Range: not null } when losingHolders.Contains(step.Role!) => Phase.RemainingPermissions,
+            { User: not null, Role: { } role } when losingPermissions.Contains(role) =>
+                Phase.RemainingHolders,
+            _ => Phase.HarmlessAdditions,
+        };
     }
 
     private static IEnumerable<AccessStep> Additions(AccessPolicy current, AccessPolicy wanted)

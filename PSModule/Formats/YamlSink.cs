@@ -68,6 +68,10 @@ internal static class YamlSink
     {
         switch (part)
         {
+            case byte[] value when PlainFormat.TryText(value) is { } spaced && spaced.Contains(" "):
+                // Without quotes, a reader could take the key for two.
+                yaml.Emit(new Scalar(default, default, spaced, ScalarStyle.DoubleQuoted, true, true));
+                break;
             case byte[] value:
                 yaml.Emit(Content(value));
                 break;

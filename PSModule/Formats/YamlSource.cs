@@ -55,7 +55,8 @@ internal static class YamlSource
                 add(names, EntryKind.Null, null, line);
                 break;
             case YamlScalar scalar:
-                add(names, EntryKind.Value, Bytes(scalar), line);
+                var isPlain = scalar is { IsPlain: true, Tag: null };
+                add(names, isPlain ? EntryKind.Value : EntryKind.QuotedValue, Bytes(scalar), line);
                 break;
             case YamlMap map:
                 add(names, EntryKind.Map, null, line);

@@ -84,7 +84,7 @@ internal static class KeyBytes
             return Compare(start, Open) <= 0 ? "*" : null;
         }
 
-        if (text.Length == 0 || text.IndexOfAny(['*', '?']) >= 0 || !KvText.IsText(text))
+        if (text.Length == 0 || text.IndexOfAny(['*', '?', '`']) >= 0 || !KvText.IsText(text))
         {
             return null;
         }

@@ -7,6 +7,9 @@ namespace Kv.Client.Core;
 /// secret.</summary>
 internal static class TaskOutput
 {
+    public const string Missing =
+        "There is no saved output. Kv keeps only the error output of the latest failure.";
+
     /// <summary>Returns the operation that makes an output the task's latest one. An output that cannot be
     /// stored must not keep the failure from being recorded, so the operation then deletes the earlier
     /// output.</summary>

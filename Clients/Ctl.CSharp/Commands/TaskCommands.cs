@@ -63,7 +63,13 @@ internal sealed class TaskHistoryCommand : CtlCommand
         var store = new TaskStore(connection.Core, name);
         if (run.Get(_output))
         {
-            run.Print(TaskReplies.OfOutput(await store.ReadOutputAsync(CancellationToken.None)));
+            var text = await store.ReadOutputAsync(CancellationToken.None);
+            run.Print(TaskReplies.OfOutput(text));
+            if (text.Length == 0 && run.Format == OutputFormat.Simple)
+            {
+                await Console.Error.WriteLineAsync(TaskOutput.Missing);
+            }
+
             return;
         }
 

@@ -12,8 +12,12 @@ internal sealed class AccessFileReader(AccessPolicy current, bool deletes)
 {
     private const int ErrorsShown = 50;
 
+    private static readonly char[] TypographicQuotes = [.. "\u2018\u2019\u201A\u201C\u201D\u201E\u00AB\u00BB"];
+
     private readonly AccessPolicy _policy = new();
     private readonly List<(int Line, string Text)> _errors = [];
+    private readonly Dictionary<string, string> _userSpellings = SpellingsOf(current.Users.Keys);
+    private readonly Dictionary<string, string> _roleSpellings = SpellingsOf(current.Roles.Keys);
 
     /// <exception cref="KvValueException">The file is invalid. The message has the line of each
     /// error.</exception>
@@ -42,6 +46,28 @@ internal sealed class AccessFileReader(AccessPolicy current, bool deletes)
         var rest = _errors.Count > ErrorsShown ? $" It has {_errors.Count - ErrorsShown} more errors." : "";
         throw KeyFile.Invalid($"{string.Join("\n", lines)}\nThe file was not applied.{rest}");
     }
+
+    /// <summary>Returns one spelling of each name, by any of its spellings.</summary>
+    private static Dictionary<string, string> SpellingsOf(IEnumerable<string> names)
+    {
+        Dictionary<string, string> spellings = new(StringComparer.OrdinalIgnoreCase);
+        foreach (var name in names.Append(AccessPolicy.Root))
+        {
+            spellings[name] = name;
+        }
+
+        return spellings;
+    }
+
+    /// <summary>Returns the likely mistake in a key without quotes; null if there is none.</summary>
+    private static string? FindMistake(string key) => key switch
+    {
+        _ when key.IndexOfAny(TypographicQuotes) >= 0 => "has typographic quotes: write straight ones",
+        _ when key.Contains(",") => "has a comma: write a list in brackets, such as [shop/, billing/]",
+        _ when key[0] == '-' || key.Any(char.IsWhiteSpace) =>
+            "looks like a broken list: give each item a line that begins with a dash and a space",
+        _ => null,
+    };
 
     private static Entry Parse(string path)
     {
@@ -103,13 +129,13 @@ internal sealed class AccessFileReader(AccessPolicy current, bool deletes)
             return;
         }
 
-        RequireName(role, current.Roles.ContainsKey(role.Name));
+        RequireName(role, current.Roles.ContainsKey(role.Name), _roleSpellings);
         _policy.Roles[role.Name] = permissions;
     }
 
     private void ReadUser(Entry user)
     {
-        RequireName(user, current.Users.ContainsKey(user.Name));
+        RequireName(user, current.Users.ContainsKey(user.Name), _userSpellings);
         List<string> roles = [];
         foreach (var item in Items(user))
         {
@@ -135,31 +161,34 @@ internal sealed class AccessFileReader(AccessPolicy current, bool deletes)
             return ReadLongRange(item);
         }
 
-        if (!Require(item.Value?.Length > 0, item, "expected a key, or a folder such as shop/"))
+        if (!RequireKey(item, "expected a key, or a folder such as shop/"))
         {
             return null;
         }
 
+        // The long forms take the place of backticks here.
         var text = KvText.Decode(item.Value!);
-        var isStarred = text.EndsWith("*", StringComparison.Ordinal);
-        var name = isStarred ? text.Substring(0, text.Length - 1) : text;
+        var selection = Selection.Parse(text);
         var pattern = $"a permission cannot cover a pattern such as '{text}'. List each folder, or write "
-            + "'key:' or 'prefix:' before a name that contains * or ?";
-        if (!Require(name.IndexOfAny(['*', '?']) < 0, item, pattern))
+            + "'key:' or 'prefix:' before a name that contains *, ? or a backtick";
+        var isEscaped = selection.Name != (selection.HasStar ? text.Remove(text.Length - 1) : text);
+        var isPattern = selection.Form == SelectionForm.Pattern || selection.HasQuestionMark;
+        if (!Require(!isPattern && !isEscaped, item, pattern))
         {
             return null;
         }
 
-        var key = KvText.Encode(name);
-        var isPrefix = isStarred || name.EndsWith("/", StringComparison.Ordinal);
-        return isPrefix ? new(KeyBytes.PrefixStart(key), KeyBytes.PrefixEnd(key)) : new AccessRange(key, []);
+        var key = KvText.Encode(selection.Name);
+        return selection.Form == SelectionForm.Name
+            ? new AccessRange(key, [])
+            : new(KeyBytes.PrefixStart(key), KeyBytes.PrefixEnd(key));
     }
 
     private AccessRange? ReadLongRange(Entry item)
     {
         var errors = _errors.Count;
         var fields = Fields(item, "a permission", "key", "prefix", "from", "to");
-        fields.ForEach(field => Require(field.Value?.Length > 0, field, $"'{field.Name}' needs a key"));
+        fields.ForEach(field => RequireKey(field, $"'{field.Name}' needs a key"));
         if (_errors.Count > errors)
         {
             return null;
@@ -211,13 +240,41 @@ internal sealed class AccessFileReader(AccessPolicy current, bool deletes)
             entry => Require(names.Add(entry.Name), entry, $"'{entry.Name}' is listed twice"));
     }
 
-    private void RequireName(Entry entry, bool exists)
+    /// <summary>A mistyped key would be granted in place of the intended ones.</summary>
+    private bool RequireKey(Entry entry, string whenMissing)
     {
-        Require(entry.Name.Length > 0, entry, "the name is empty");
-        if (!exists && AccessPolicy.FindNameProblem(entry.Name) is { } problem)
+        if (!Require(entry.Value?.Length > 0, entry, whenMissing))
         {
-            _errors.Add((entry.Line, problem));
+            return false;
         }
+
+        var key = KvText.Decode(entry.Value!);
+        var mistake = entry.Kind == EntryKind.QuotedValue ? null : FindMistake(key);
+        return Require(mistake is null, entry, $"'{key}' {mistake}. If it is one key, put it in quotes");
+    }
+
+    /// <summary>A misspelled name would replace the user, who would lose the password.</summary>
+    private void RequireName(Entry entry, bool exists, Dictionary<string, string> spellings)
+    {
+        var name = entry.Name;
+        if (!Require(name.Length > 0, entry, "the name is empty") || exists)
+        {
+            return;
+        }
+
+        const string IfMeant = "If the name is meant, create it with New-KvUser or New-KvRole first";
+        var problem = AccessPolicy.FindNameProblem(name);
+        if (name.IndexOfAny(TypographicQuotes) == 0)
+        {
+            problem = $"'{name}' has typographic quotes: write straight ones. {IfMeant}";
+        }
+        else if (spellings.TryGetValue(name, out var other) && other != name)
+        {
+            problem = $"'{name}' and '{other}' differ only in case. {IfMeant}";
+        }
+
+        spellings[name] = name;
+        Require(problem is null, entry, problem!);
     }
 
     private bool Require(bool condition, Entry entry, string problem)

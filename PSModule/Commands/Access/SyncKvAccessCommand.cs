@@ -54,9 +54,18 @@ public sealed class SyncKvAccessCommand : KvClusterCommandBase
             throw KeyFile.Invalid(Printable.Line($"{path} was not applied, because {lockout}."));
         }
 
+        if (plan.FindKeptWithdrawals().ToList() is { Count: > 0 } withdrawn)
+        {
+            var others = withdrawn.Count > 1 ? $", and {withdrawn.Count - 1} more grants" : "";
+            var message = $"{path} was not applied, because it withdraws {withdrawn[0]}{others}. Only "
+                + "-Delete removes grants, and it also removes the users and roles that are not in the "
+                + "file. Add -Delete, or add the grants to the file.";
+            throw new KvConflictException(Printable.Line(message), null);
+        }
+
         var (target, summary) = (Printable.Line(path), Summarize(plan));
         var kept =
-            plan.Kept > 0 ? $" -Delete would remove {plan.Kept} users, roles or grants." : string.Empty;
+            plan.Kept > 0 ? $" -Delete would remove {plan.Kept} users or roles." : string.Empty;
         if (plan.Steps.Count == 0)
         {
             Say($"There is nothing to do: the cluster has all roles and users of {target}.{kept}");

@@ -57,6 +57,25 @@ internal sealed class BlockStopper : IDisposable
         }
     }
 
+    /// <summary>Returns the exit code of the block's only program, on any thread; null while it runs.</summary>
+    public int? FindExitCode()
+    {
+        lock (_stack.Gate)
+        {
+            var program = PipelinesBelow(_outputDepth ?? int.MaxValue)
+                .SelectMany(Engine.PipelineStack.ProgramsOf).FirstOrDefault();
+            try
+            {
+                return program is { HasExited: true } ? program.ExitCode : null;
+            }
+            catch (InvalidOperationException)
+            {
+                // The program has not started yet, or PowerShell has disposed it.
+                return null;
+            }
+        }
+    }
+
     public void Dispose()
     {
         _commands.PreCommandLookupAction -= OnCommand;

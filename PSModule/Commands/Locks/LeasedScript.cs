@@ -75,18 +75,24 @@ internal sealed class LeasedScript(KvCommandBase owner, Func<bool> isLost, Func<
 
     /// <param name="call">A script block, followed by its arguments.</param>
     /// <param name="variables">Apply to the script, but not to the commands that receive its output.</param>
-    public void RunUntilLost(object[] call, TemporaryVariables variables)
+    /// <param name="program">For a script that only calls one program.</param>
+    public void RunUntilLost(object[] call, TemporaryVariables variables, ProgramEnd? program = null)
     {
         using var stopper = new BlockStopper(owner.SessionState.InvokeCommand);
         using var tie = TieProgramsToShell();
         Action<Action> pass = write => stopper.Write(() => variables.Without(write));
-        object[] output = [new CmdletInfo("Write-KvOutput", typeof(OutputCommand)), pass];
-        Action? poll = tie is ShellWatchdog watchdog ? () => watchdog.Watch(stopper.FindPrograms()) : null;
+        Action<Action> guarded = program is null ? pass : write => program.Write(() => pass(write));
+        object[] output = [new CmdletInfo("Write-KvOutput", typeof(OutputCommand)), guarded];
+        Action poll = () =>
+        {
+            (tie as ShellWatchdog)?.Watch(stopper.FindPrograms());
+            program?.Observe(stopper.FindExitCode());
+        };
         try
         {
             // With a pipe, PowerShell would also wait for the services that the script's programs start.
             object[][] commands = Downstream.Exists(owner) ? [call, output] : [call];
-            variables.With(() => Run(commands, stopper.TryStop, poll));
+            variables.With(() => Run(commands, stopper.TryStop, poll, program));
         }
         catch (PipelineStoppedException) when (stopper.HasStopped && !owner.Stop.IsCancellationRequested)
         {
@@ -138,7 +144,8 @@ internal sealed class LeasedScript(KvCommandBase owner, Func<bool> isLost, Func<
             .GetSteppablePipeline(CommandOrigin.Internal);
     }
 
-    private void Run(object[][] commands, Func<bool> handleLoss, Action? poll = null)
+    private void Run(
+        object[][] commands, Func<bool> handleLoss, Action? poll = null, ProgramEnd? program = null)
     {
         using var pipeline = Compose(commands);
         using var ended = new ManualResetEventSlim();
@@ -152,9 +159,14 @@ internal sealed class LeasedScript(KvCommandBase owner, Func<bool> isLost, Func<
             TaskScheduler.Default);
         try
         {
-            pipeline.Begin(owner);
-            pipeline.Process();
-            pipeline.End();
+            if (program is null)
+            {
+                RunSteps();
+            }
+            else
+            {
+                program.Run(RunSteps, owner.SessionState);
+            }
         }
         finally
         {
@@ -165,6 +177,13 @@ internal sealed class LeasedScript(KvCommandBase owner, Func<bool> isLost, Func<
 
             ended.Set();
             monitor.GetAwaiter().GetResult();
+        }
+
+        void RunSteps()
+        {
+            pipeline.Begin(owner);
+            pipeline.Process();
+            pipeline.End();
         }
     }
 

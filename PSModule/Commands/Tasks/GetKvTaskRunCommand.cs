@@ -35,6 +35,10 @@ public sealed class GetKvTaskRunCommand : TaskCommandBase
         {
             WriteObject(Printable.Text(text.Replace("\r\n", "\n").TrimEnd('\n')));
         }
+        else
+        {
+            Say($"{task.Name}: {TaskOutput.Missing}");
+        }
     }
 
     private void WriteRuns(TaskReport task)

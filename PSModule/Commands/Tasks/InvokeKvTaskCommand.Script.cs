@@ -148,7 +148,7 @@ public sealed partial class InvokeKvTaskCommand
         try
         {
             SetEnvironment(variables!);
-            RunGuarded(turn, call);
+            RunGuarded(turn, call, new ProgramEnd());
         }
         catch (ApplicationFailedException problem) when (
             problem.InnerException is System.ComponentModel.Win32Exception cause
@@ -171,7 +171,7 @@ public sealed partial class InvokeKvTaskCommand
         }
     }
 
-    private void RunGuarded(TaskTurn turn, StrictCall call)
+    private void RunGuarded(TaskTurn turn, StrictCall call, ProgramEnd? program = null)
     {
         var (claim, holder) = (turn.Claim, Used);
         if (turn.HasEnded)
@@ -184,7 +184,7 @@ public sealed partial class InvokeKvTaskCommand
         using var guard = new LockGuard(claim, holder.HasSameCluster, script.HandleLoss);
         try
         {
-            script.RunUntilLost(call.Words, call.Variables);
+            script.RunUntilLost(call.Words, call.Variables, program);
         }
         finally
         {

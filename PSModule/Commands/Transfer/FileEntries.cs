@@ -69,10 +69,10 @@ internal sealed class FileEntries(string separator, bool isNested)
     private bool IsBelowValue(FileEntry entry, string[] names)
     {
         var parts = Split(entry.Key);
-        return entry is { Kind: EntryKind.Value, Line: > 0 }
+        return entry is { Value: not null, Line: > 0 }
             && parts.Take(names.Length - 1).SequenceEqual(names.Take(names.Length - 1))
             && _entries.TryGetValue(string.Join(separator, parts.Take(names.Length)), out var neighbor)
-            && neighbor.Kind == EntryKind.Value;
+            && neighbor.Value is not null;
     }
 
     private string[] Split(string key) => key.Split([separator], StringSplitOptions.None);

@@ -15,6 +15,10 @@ internal enum EntryKind
 
     /// <summary>A YAML name without a value. It is a null, but looks like a map without entries.</summary>
     Blank,
+
+    /// <summary>A YAML value in quotes, or in another form that leaves no doubt where its text
+    /// ends.</summary>
+    QuotedValue,
 }
 
 /// <summary>Receives an entry of a file.</summary>

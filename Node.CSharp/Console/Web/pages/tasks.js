@@ -112,7 +112,7 @@ export async function show(element, parameters, signal) {
     const output = make('div', { role: 'status' });
     const reveal = () => readCurrentSecret(fromText(`${root}${name}/output`), signal).then(
       bytes => fill(output, bytes === null
-        ? make('p', { class: 'muted' }, 'The latest failure has left no output.')
+        ? make('p', { class: 'muted' }, 'There is no saved output. Kv keeps only the error output of the latest failure.')
         : make('div', { class: 'value', tabindex: '0' }, make('pre', null, labelled(bytes, true)))),
       error => fill(output, explain(error)));
     return [make('p', null, make('button', { onclick: reveal }, 'Show the output of the latest failure')), output];
