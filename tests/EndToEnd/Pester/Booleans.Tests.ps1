@@ -22,9 +22,9 @@ Describe 'A boolean' {
         }
     }
 
-    It 'keeps the text of earlier releases' {
+    It 'has the spelling of files' {
         Set-KvKey flag $false
-        (Wait-KvKey flag -Value $false).Value | Should -BeExactly 'False'
+        (Wait-KvKey flag -Value $false).Value | Should -BeExactly 'false'
     }
 
     It 'is not accepted inside other text' {

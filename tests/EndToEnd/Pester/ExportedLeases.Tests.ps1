@@ -31,13 +31,13 @@ Describe 'Keys with a lease' -Tag Extended {
         (Import-Csv $TestDrive/permanent.csv).Key | Should -Be color
     }
 
-    It 'become permanent when <Command> writes the value <Value>' -ForEach @(
+    It 'become permanent when <Command> -IncludeLeased writes the value <Value>' -ForEach @(
         @{ Command = 'Import-KvKey'; Value = 'new' }, @{ Command = 'Sync-KvKey'; Value = 'new' }
         @{ Command = 'Sync-KvKey'; Value = 'old' }
     ) {
         Set-KvKey prod/session old -LeaseId $lock.LeaseId
         Set-Content $TestDrive/over.env "session=$Value"
-        $null = & $Command $TestDrive/over.env -Prefix prod/ 6> $null
+        $null = & $Command $TestDrive/over.env -Prefix prod/ -IncludeLeased 6> $null
         (Get-KvKey prod/session | ForEach-Object { $_.Value, $_.LeaseId }) | Should -Be $Value, 0
     }
 

@@ -124,13 +124,14 @@ function Test-Port([int] $Port) {
 }
 
 # Runs a script in a new runspace, where no try block of Pester changes how errors are handled. Returns its output, and
-# then the ids of its errors.
-function Invoke-Script([string] $Script) {
+# then the ids or the messages of its errors.
+function Invoke-Script([string] $Script, [switch] $WithMessage) {
     $setup = "$(Get-TimeLimitScript)Import-Module '$((Get-Module Kv).ModuleBase)/Kv.psd1'"
     $shell = [powershell]::Create([initialsessionstate]::CreateDefault2()).AddScript("$setup; $Script")
     $output = [Management.Automation.PSDataCollection[psobject]]::new()
     $ending = try { $shell.Invoke($null, $output) } catch { $_.Exception.InnerException.ErrorRecord }
     $output
-    @($shell.Streams.Error) + $ending | Where-Object { $_ } | ForEach-Object { $_.FullyQualifiedErrorId.Split(',')[0] }
+    @($shell.Streams.Error) + $ending | Where-Object { $_ } |
+        ForEach-Object { if ($WithMessage) { "$_" } else { $_.FullyQualifiedErrorId.Split(',')[0] } }
     $shell.Dispose()
 }

@@ -70,9 +70,49 @@ public sealed class AccessFileTests
     [InlineData("roles:\n  r:\n    read: [{ from: b, to: a }]", "line 3: 'to' must come after 'from'")]
     [InlineData("roles:\n  r:\n    read: [{ to: a }]", "line 3: a permission has 'key'")]
     [InlineData("roles:\n  root:\n    read: a", "line 2: the role root always has all permissions")]
+    [InlineData("roles:\n  r:\n    read: shop/, billing/", "line 3: 'shop/, billing/' has a comma")]
+    [InlineData("roles:\n  r:\n    read:\n    - shop/\n      billing/", "looks like a broken list")]
+    [InlineData("roles:\n  r:\n    read:\n      -shop/", "'-shop/' looks like a broken list")]
+    [InlineData("roles:\n  r:\n    read: [\u201Cshop/\u201D]", "has typographic quotes")]
+    [InlineData("roles:\n  r:\n    read:\n    - prefix: a, b", "line 4: 'a, b' has a comma")]
+    [InlineData("users:\n  \u201Canna\u201D: []", "has typographic quotes")]
+    [InlineData("users:\n  anna: []\n  Anna: []", "line 3: 'Anna' and 'anna' differ only in case")]
+    [InlineData("roles:\n  Root: {}", "line 2: 'Root' and 'root' differ only in case")]
     public void An_error_names_its_line(string text, string error) =>
         Assert.Contains(
             error, Assert.Throws<KvValueException>(() => Read(text)).Message, StringComparison.Ordinal);
+
+    [Fact]
+    public void Quotes_mark_a_key_that_is_meant_and_an_export_keeps_them()
+    {
+        var policy = Read("roles: { r: { read: ['a, b', 'c d/', '-e', { key: 'f g/' }] } }");
+        using var text = new StringWriter();
+        AccessFileWriter.Write(text, policy);
+
+        Assert.Equal(4, policy.Roles["r"].Count);
+        Assert.Empty(new AccessPlan(policy, Read(text.ToString()), deletes: true).Steps);
+    }
+
+    [Fact]
+    public void A_name_may_not_differ_only_in_case_from_a_stored_one() => Assert.Contains(
+        "'Anna' and 'anna' differ only in case",
+        Assert.Throws<KvValueException>(() => Read("users: { Anna: [] }", current: Read("users: { anna: [] }")))
+            .Message,
+        StringComparison.Ordinal);
+
+    [Theory]
+    [InlineData("roles: { shop: { read: shop/ } }", "Write on 'shop/' for role 'shop'")]
+    [InlineData("users: { anna: [] }", "role 'shop' for user 'anna'")]
+    [InlineData("users: { ben: [] }", "")]
+    public void Only_Delete_may_withdraw_a_grant_from_a_listed_role_or_user(string file, string withdrawn)
+    {
+        var current = Read("roles: { shop: { readwrite: shop/ } }\nusers: { anna: [shop] }");
+
+        Assert.Equal(withdrawn, string.Join(", ", Plan(deletes: false).FindKeptWithdrawals()));
+        Assert.Empty(Plan(deletes: true).FindKeptWithdrawals());
+
+        AccessPlan Plan(bool deletes) => new(current, Read(file), deletes);
+    }
 
     [Fact]
     public void All_errors_are_reported_at_once() => Assert.Matches(
@@ -115,10 +155,10 @@ public sealed class AccessFileTests
                 .Steps.Select(step => $"{(step.Adds ? '+' : '-')}{step} ({step.Result})"));
     }
 
-    private static AccessPolicy Read(string text, Encoding? encoding = null)
+    private static AccessPolicy Read(string text, Encoding? encoding = null, AccessPolicy? current = null)
     {
         var path = Path.Combine(Directory.CreateDirectory(TestPaths.NewFolder()).FullName, "access.yaml");
         File.WriteAllText(path, text, encoding ?? Encoding.UTF8);
-        return new AccessFileReader(new(), deletes: true).Read(path);
+        return new AccessFileReader(current ?? new(), deletes: true).Read(path);
     }
 }

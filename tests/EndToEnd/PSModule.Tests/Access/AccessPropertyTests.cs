@@ -38,14 +38,12 @@ public sealed class AccessPropertyTests
         source.Shell.Run("Export-KvAccess $a", path).WithoutErrors();
         var (wanted, before) = (await source.DumpAsync(), await target.DumpAsync());
 
-        var planned = Sync("-WhatIf");
+        var planned = Sync("-Delete -WhatIf");
         Assert.Equal(before, await target.DumpAsync());
-        Assert.Equal(planned, Sync(""));
-        Assert.Equal(before.Union(wanted).Order(StringComparer.Ordinal), await target.DumpAsync());
-        Assert.Empty(Sync(""));
-        Sync("-Delete");
+        Assert.Equal(planned, Sync("-Delete"));
         Assert.Equal(wanted, await target.DumpAsync());
         Assert.Empty(Sync("-Delete"));
+        Assert.Empty(Sync(""));
 
         string[] Sync(string switches) =>
             [.. target.Shell.Run($"Sync-KvAccess $a {switches}", path).WithoutErrors()

@@ -2,6 +2,8 @@
 
 using System.Management.Automation;
 using System.Reflection;
+using System.Reflection.Metadata;
+using System.Reflection.PortableExecutable;
 using System.Xml.Linq;
 using PSModule.Tests.Hosting;
 
@@ -61,6 +63,19 @@ public sealed class ConventionTests
         where (property.PropertyType.GetElementType() ?? property.PropertyType) == typeof(string)
         where property.GetCustomAttributes<ParameterAttribute>().Any(static p => p.ValueFromPipeline) && !property.IsDefined(typeof(ArgumentTransformationAttribute))
         select $"{command.Key} -{property.Name}");
+
+    /// <summary>Such a handler would see, and could change, the exceptions of the user's whole
+    /// process.</summary>
+    [Fact]
+    public void The_module_handles_no_exceptions_of_the_process()
+    {
+        using var file = new PEReader(File.OpenRead(Commands.Assembly.Location));
+        var metadata = file.GetMetadataReader();
+        var used = metadata.MemberReferences
+            .Select(handle => metadata.GetString(metadata.GetMemberReference(handle).Name));
+        Assert.DoesNotContain(
+            used, static name => name is "add_FirstChanceException" or "add_UnhandledException");
+    }
 
     /// <summary>Remove-KvKey itself asks for confirmation before it removes several keys.</summary>
     [Theory]

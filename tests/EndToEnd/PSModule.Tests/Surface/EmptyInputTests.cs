@@ -55,6 +55,35 @@ public sealed class EmptyInputTests : IAsyncLifetime, IDisposable
         Assert.True(faults.Count == 0, string.Join(Environment.NewLine, faults));
     }
 
+    /// <summary>An error of the parameter binder would end only the statement.</summary>
+    [Fact]
+    public void The_cmdlets_themselves_refuse_an_unset_variable()
+    {
+        _sandbox.Reset();
+        List<string> faults = [];
+        foreach (var command in Commands.Imported.Values)
+        {
+            HashSet<string> tried = [];
+            foreach (var set in command.ParameterSets)
+            {
+                var arguments = _sandbox.Arguments(set);
+                foreach (var parameter in Sandbox.Own(set).Where(one => tried.Add(one.Name)))
+                {
+                    var others = new Hashtable(arguments);
+                    others.Remove(parameter.Name);
+                    // With an empty pipeline, the cmdlet gets its arguments, but has nothing to do.
+                    var script = $"@() | {Sandbox.Call(command)} -{parameter.Name}:$null";
+                    faults.AddRange(
+                        from error in _sandbox.Run(script, others).Errors
+                        where error.Exception is ParameterBindingException
+                        select $"{script}: {error}");
+                }
+            }
+        }
+
+        Assert.True(faults.Count == 0, string.Join(Environment.NewLine, faults));
+    }
+
     /// <summary>Without try, a refused connection or lock would end the loop.</summary>
     private IEnumerable<ErrorRecord> ErrorsOfAllInputs(string script, Hashtable others)
     {

@@ -53,6 +53,13 @@ public sealed partial class Sandbox : IAsyncLifetime, IDisposable
     public static IEnumerable<CommandParameterInfo> Own(CommandParameterSetInfo set) =>
         set.Parameters.Where(static p => !Commands.Common.Contains(p.Name));
 
+    /// <summary>If set, the gateway answers every request with it.</summary>
+    internal FakeReply? Refusal { get; set; }
+
+    internal bool HasRequests => !_gateway.Requests.IsEmpty;
+
+    internal void ForgetRequests() => _gateway.Requests.Clear();
+
     internal ShellResult Run(string script, params object?[] arguments) => _shell.Run(script, arguments);
 
     /// <summary>Returns to the initial state: one connection, one stopped cluster and one file.</summary>
@@ -186,6 +193,7 @@ public sealed partial class Sandbox : IAsyncLifetime, IDisposable
     /// <summary>Refuses all other requests, which also ends the cmdlets that would wait.</summary>
     private FakeReply Answer(FakeRequest request) => request.Path switch
     {
+        _ when Refusal is { } refusal => refusal,
         "/v3/maintenance/status" or "/v3/maintenance/alarm" or "/v3/lease/revoke" => FakeGateway.Healthy(request),
         "/v3/kv/range" when request.Body.Contains(LockPrefix, StringComparison.Ordinal)
             || request.Body.Contains(LockKey, StringComparison.Ordinal) =>

@@ -1,4 +1,4 @@
-# Tests that a failed write ends the script, for the cmdlets that write files, transactions, leases and tasks.
+# Tests that a command that fails ends the script, and that an answer does not.
 
 BeforeAll {
     . "$PSScriptRoot/common.ps1"
@@ -12,7 +12,7 @@ BeforeAll {
     }
 }
 
-Describe 'A failed write' -Tag Extended {
+Describe 'A command that fails' -Tag Extended {
     It 'ends the script, unless it has -ErrorAction: <_>' -ForEach @(
         'Invoke-KvTransaction (New-KvOperation Put a 1 -LeaseId 77)'
         'New-KvOperation Put a $null'
@@ -28,6 +28,12 @@ Describe 'A failed write' -Tag Extended {
         'New-KvCluster spec'
         'Restart-KvTask missing'
         'Remove-KvTask "not/a name"'
+        'Get-KvSecret missing'
+        'Grant-KvRole missing missing'
+        'Update-KvLease 77'
+        'Start-KvNode missing'
+        'Wait-KvKey missing -TimeoutSec 1'
+        'Connect-KvCluster "http://a b"'
     ) {
         $ended = @(Invoke-Statement $_)
         $ended | Should -HaveCount 1
@@ -35,7 +41,10 @@ Describe 'A failed write' -Tag Extended {
         Invoke-Statement "$_ -ErrorAction Continue" | Should -Be continued, $ended[0]
     }
 
-    It 'does not end the script if the thing to remove is absent: <Statement>' -ForEach @(
+    It 'is not one that finds a thing absent: <Statement>' -ForEach @(
+        @{ Statement = 'Get-KvKey missing'; ErrorId = 'KvKeyNotFound' }
+        @{ Statement = 'Get-KvMember missing'; ErrorId = 'KvMemberNotFound' }
+        @{ Statement = 'Remove-KvUser missing'; ErrorId = 'KvUserNotFound' }
         @{ Statement = 'Remove-KvLease 77'; ErrorId = 'KvLeaseNotFound' }
         @{ Statement = 'Remove-KvTask missing'; ErrorId = 'KvTaskNotFound' }
         @{ Statement = 'Remove-KvCluster missing'; ErrorId = 'KvNodeNotFound' }
@@ -43,6 +52,16 @@ Describe 'A failed write' -Tag Extended {
         @{ Statement = 'Unlock-KvResource -LockKey missing/1'; ErrorId = 'KvLeaseLost' }
     ) {
         Invoke-Statement $Statement | Should -Be continued, $ErrorId
+    }
+
+    It 'names -ErrorAction: <_>' -ForEach 'Copy-KvKey taken other', 'Copy-Item kv:/missing kv:/other', 'Get-KvKey $unset' {
+        'taken', 'other' | ForEach-Object { Set-KvKey $_ 1 }
+        Invoke-Script "`$null = Connect-KvCluster $((Get-KvNode spec-n1).ClientUrl) -Drive kv; $_" -WithMessage | Should -BeLike '*-ErrorAction*'
+    }
+
+    It 'can be one that nobody can confirm' {
+        'a', 'b' | ForEach-Object { Set-KvKey unconfirmed/$_ 1 }
+        Invoke-Statement '$ConfirmPreference = "High"; Remove-KvKey unconfirmed/*' | Should -Not -Contain continued
     }
 
     It 'is not a transaction whose condition is false' {
@@ -68,28 +87,27 @@ Describe 'An argument that would have no effect' -Tag Extended {
     }
 }
 
-Describe 'An argument that PowerShell refuses' -Tag Extended {
-    It 'ends the script for a write: <_>' -ForEach @(
+Describe 'An empty argument' -Tag Extended {
+    It 'ends the script: <_>' -ForEach @(
         'Save-KvSnapshot $unset'
         'Save-KvSnapshot -Path ""'
-        'Save-KvSnapshot $taken -Mistyped'
-        'Save-KvSnapshot $taken surplus'
-        'Save-KvSnapshot $taken -Connection unknown'
-        'Remove-KvLease -LeaseId nonsense'
-        'New-KvCompare a -Exists -Absent'
-        'Update-KvKey a'
+        'Save-KvSnapshot $taken -Connection $unset'
+        'Set-KvKey $unset 1 -ErrorAction SilentlyContinue'
+        'Get-KvSecret $unset'
+        'New-KvLease $unset'
+        'Restore-KvKey app/ -AsOf $unset'
+        'Restore-KvKey app/ -Revision "$unset"'
+        'Grant-KvPermission app key $unset'
         'function Save { Save-KvSnapshot $unset }; 1, 2 | ForEach-Object { Save }'
         'Invoke-KvTransaction @(New-KvOperation Put $unset 1; New-KvOperation Put b 1)'
     ) {
-        $ended = @(Invoke-Statement $_)
-        $ended | Should -HaveCount 1
-        $ended | Should -Not -Contain continued
+        Invoke-Statement $_ | Should -Be KvArgumentInvalid
     }
 
-    It 'ends the script for a piped item, unless the write has -ErrorAction' {
-        $write = '[pscustomobject] @{ Key = ""; Value = 1 } | New-KvOperation Put'
-        Invoke-Statement $write | Should -Be ParameterArgumentValidationError
-        Invoke-Statement "$write -ErrorAction Continue" | Should -Be continued, ParameterArgumentValidationError
+    It 'in a piped item ends the script, and with -ErrorAction skips only that item' {
+        $write = '"", "a" | ForEach-Object { [pscustomobject] @{ Key = $_; Value = 1 } } | New-KvOperation Put'
+        Invoke-Statement $write | Should -Be KvArgumentInvalid
+        Invoke-Statement "@($write -ErrorAction Continue).Count" | Should -Be 1, continued, KvArgumentInvalid
     }
 
     It 'is not a piped name of something that is absent' {
@@ -97,11 +115,13 @@ Describe 'An argument that PowerShell refuses' -Tag Extended {
     }
 
     It 'can be caught' {
-        Invoke-Statement 'try { Save-KvSnapshot $unset } catch [Management.Automation.ParameterBindingException] { "caught" }' |
+        Invoke-Statement 'try { Save-KvSnapshot $unset } catch [Kv.PowerShell.Errors.KvException] { "caught" }' |
             Should -Be caught, continued
     }
+}
 
-    It 'ends only the statement for <_>' -ForEach 'Get-KvMember -Mistyped', 'Get-Date -Mistyped' {
+Describe 'A mistyped parameter' -Tag Extended {
+    It 'ends only the statement, as for any cmdlet: <_>' -ForEach 'Set-KvKey a 1 -Mistyped', 'Get-Date -Mistyped' {
         Invoke-Statement $_ | Should -Be continued, NamedParameterNotFound
     }
 }

@@ -1,0 +1,84 @@
+using Harness;
+using Kv.PowerShell.Access;
+
+namespace PSModule.Tests.Access;
+
+public sealed class AccessOrderTests
+{
+    private static readonly string[] Names = ["a", "b", "c"];
+
+    [Fact]
+    public void An_interrupted_sync_grants_only_what_the_earlier_state_or_the_file_grants()
+    {
+        var random = new Random(TestSeed.Value);
+        for (var round = 0; round < 2_000; round++)
+        {
+            var (state, wanted) = (RandomPolicy(random), RandomPolicy(random));
+            HashSet<string> allowed = [.. AccessOf(state), .. AccessOf(wanted)];
+            foreach (var step in new AccessPlan(state, wanted, deletes: true).Steps)
+            {
+                Apply(step, state);
+                Assert.Subset(allowed, AccessOf(state));
+            }
+
+            Assert.Empty(new AccessPlan(state, wanted, deletes: true).Steps);
+        }
+    }
+
+    private static AccessPolicy RandomPolicy(Random random)
+    {
+        var policy = new AccessPolicy();
+        foreach (var role in Some(Names))
+        {
+            policy.Roles[role] = [];
+            Some(Names).ForEach(
+                key => policy.Roles[role].Grant(new([(byte)key[0]], []), (Rights)random.Next(1, 4)));
+        }
+
+        Some(Names).ForEach(user => policy.SetUser(user, Some(policy.Roles.Keys)));
+        return policy;
+
+        List<string> Some(IEnumerable<string> names) => [.. names.Where(_ => random.Next(3) > 0)];
+    }
+
+    private static HashSet<string> AccessOf(AccessPolicy policy) =>
+    [
+        .. from user in policy.Users
+           from role in user.Value
+           from permission in policy.Roles[role]
+           from right in new[] { Rights.Read, Rights.Write }
+           where permission.Value.HasFlag(right)
+           select $"{user.Key} may {right} {permission.Key}",
+    ];
+
+    private static void Apply(AccessStep step, AccessPolicy state)
+    {
+        switch (step)
+        {
+            case { Range: { } range, Result: Rights.None }:
+                state.Roles[step.Role!].Remove(range);
+                break;
+            case { Range: { } range }:
+                state.Roles[step.Role!][range] = step.Result;
+                break;
+            case { User: null, Adds: true }:
+                state.Roles[step.Role!] = [];
+                break;
+            case { User: null }:
+                state.Roles.Remove(step.Role!);
+                break;
+            case { Role: null, Adds: true }:
+                state.SetUser(step.User, []);
+                break;
+            case { Role: null }:
+                state.Users.Remove(step.User);
+                break;
+            case { Adds: true }:
+                state.Users[step.User].Add(step.Role);
+                break;
+            default:
+                state.Users[step.User].Remove(step.Role);
+                break;
+        }
+    }
+}
