@@ -102,7 +102,7 @@ export function putSecretLines(key, { isText, isLine }, lease, modRevision, comm
 
 /** A command cannot contain the reference of an earlier version, so it names the revision. */
 export function restoreSecretLines(key, revision) {
-  return { powershell: `Restore-KvKey ${powershellText(key)} -Revision ${revision}` };
+  return { powershell: `Restore-KvKey ${powershellKey(key)} -Revision ${revision}` };
 }
 
 export function clearSecretLines(key) {

@@ -50,9 +50,10 @@ internal sealed record BackupAdvice(BackupListing[] Timeline, DateTime Time)
     private string Command(BackupListing holder)
     {
         var start = Range is { } range ? KvText.Decode(range.Start) : string.Empty;
-        var keys = Range is { IsSingle: true } ? Quoted(start)
+        var exact = start.Replace("*", "`*");
+        var keys = Range is { IsSingle: true } ? Quoted(exact)
             : start.Trim('\0').Length > 0 && Range!.End!.SequenceEqual(KeyRange.Prefix(start).End!)
-                ? Quoted(Selection.IsFolderName(start) ? start + "*" : start) + " -Prefix"
+                ? Quoted(Selection.IsFolderName(start) ? exact + "*" : exact) + " -Prefix"
             : "FOLDER/";
         var keyFile = KeyFile is not null ? Quoted(KeyFile)
             : holder.IsEncrypted && !HasSavedKey ? "KEYFILE"

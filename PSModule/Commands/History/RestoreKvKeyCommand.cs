@@ -137,8 +137,11 @@ public sealed class RestoreKvKeyCommand : ChangeCommandBase
             return;
         }
 
-        var isPrefix = Prefix || Key.EndsWith("/", StringComparison.Ordinal);
-        var range = isPrefix ? KeyRange.UserPrefix(Key, !IsPiped(nameof(Key))) : KeyRange.Single(Key);
+        var isTyped = !IsPiped(nameof(Key));
+        var isFolder = isTyped ? Selection.Parse(Key).Form == SelectionForm.Folder : Key.Last() == '/';
+        var range = Prefix || isFolder
+            ? KeyRange.UserPrefix(Key, isTyped)
+            : KeyRange.OneKey(Key, isTyped, "For all keys with a prefix, add -Prefix.");
         _historyRevision = 0;
         var wanted = From is null ? ReadHistory(range) : ReadBackup(range, BackupAddress(From));
         if (wanted.Length == 0)

@@ -30,8 +30,8 @@ Describe 'A command for settings' -Tag Extended {
         }
 
         It 'needs a choice: <_>' -ForEach 'Restore-KvKey $app/', 'Get-KvKey $app/Pa* | Restore-KvKey' {
-            $restore = [scriptblock]::Create("$_ -Revision $good -Confirm:`$false")
-            $restore | Should -Throw '*secret*-IncludeSecrets*-ExcludeSecrets*' -ErrorId 'KvKeyIsSecret*'
+            $restore = "$_ -Revision $good -Confirm:`$false"
+            { Invoke-Expression $restore } | Should -Throw '*secret*-IncludeSecrets*-ExcludeSecrets*' -ErrorId 'KvKeyIsSecret*'
             Get-KvSecret $app/Password, $app/NewKey -AsPlainText | Should -Be rotated, new
         }
 
@@ -73,7 +73,8 @@ Describe 'A command for settings' -Tag Extended {
         Set-KvKey $app-payroll/password secret -Secret
         $reference = (Invoke-LawKvctl get $app-payroll/password)[1]
         Set-Content $file "Banner: $reference"
-        [scriptblock]::Create($_) | Should -Throw '*is a reference to a secret*'
+        $statement = $_
+        { Invoke-Expression $statement } | Should -Throw '*is a reference to a secret*'
         Test-KvKey $app/Banner | Should -BeFalse
     }
 
@@ -149,7 +150,8 @@ Describe 'Going back' -Tag Extended {
         'old', 'new' | ForEach-Object { Set-Piped $_ }
         $change = Get-KvChange $app/ | Select-Object -First 1
         $right = $change.FirstRevision - 1
-        [scriptblock]::Create("$_ -Revision $($change.Revision - 1) -Confirm:`$false") | Should -Throw "*Restore revision $right for the state before*"
+        $inside = "$_ -Revision $($change.Revision - 1) -Confirm:`$false"
+        { Invoke-Expression $inside } | Should -Throw "*Restore revision $right for the state before*"
         (Get-KvKey $app/*).Value | Select-Object -Unique | Should -Be new
         Invoke-Expression "$_ -Revision $right -Confirm:`$false 6> `$null"
         Compare-KvRevision $right -Prefix $app/ | Should -BeNullOrEmpty

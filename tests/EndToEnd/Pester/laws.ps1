@@ -29,6 +29,7 @@ function New-LawFolder([int] $Number) {
     Set-KvKey $name/color blue
     Set-KvKey $name-billing/rate 7
     $kinds = @(
+        { $null = Invoke-KvTask $task -Schedule '@daily' -Now { } }
         { Set-KvKey $name/empty '' }
         { Set-KvKey $name/binary ([byte[]] (0xff, 0, $random.Next(256))) }
         { 0..$random.Next(3) | ForEach-Object { Set-KvKey $name/hosts/$_ "h$_" } }
@@ -36,7 +37,6 @@ function New-LawFolder([int] $Number) {
         { Set-KvKey $name/leader node1 -TimeToLive 1h }
         { Set-KvKey $name/db/password $lawSecret -Secret }
         { $null = Lock-KvResource $name/deploy -Owner ci -TimeToLive 1h }
-        { $null = Invoke-KvTask $task -Schedule '@daily' -Now { } }
     )
     $kinds | Where-Object { $Number -eq 0 -or $random.Next(5) -lt 2 } | ForEach-Object { & $_ }
 
