@@ -28,13 +28,13 @@ public sealed class GetKvAuditEventCommand : KvConnectedCommandBase
     /// <summary>Leaves out earlier calls.</summary>
     [Parameter]
     [NotUnset]
-    [TimeTransformation]
+    [TimeTransformation(AllowsNull = true)]
     public DateTime? Since { get; set; }
 
     /// <summary>Leaves out later calls.</summary>
     [Parameter]
     [NotUnset]
-    [TimeTransformation]
+    [TimeTransformation(AllowsNull = true)]
     public DateTime? Until { get; set; }
 
     private protected override bool IsLookup => true;

@@ -13,7 +13,7 @@ public sealed class DurationTransformationAttribute : ArgumentTransformationAttr
     /// <inheritdoc/>
     public override object? Transform(EngineIntrinsics engineIntrinsics, object? inputData) => Duration.Of(inputData) switch
     {
-        null when KvValue.Plain(inputData) is "" => null,
+        null when KvValue.Plain(inputData) is "" => inputData,
         null when KvValue.Plain(inputData) is string text && !LanguagePrimitives.TryConvertTo<double>(text, out _) => throw Duration.Invalid(text),
         null => inputData,
         { } time when !InDays => Math.Ceiling((decimal)time.Ticks / TimeSpan.TicksPerSecond),

@@ -12,7 +12,8 @@ namespace Kv.PowerShell.Commands;
 /// decimal, so text is parsed as hexadecimal if it starts with 0x, contains a letter from a to f, or has 16 digits like the lease
 /// ids of etcdctl.</summary>
 /// <param name="property">The property that contains an object's id: LeaseId or MemberId.</param>
-public sealed class IdTransformationAttribute(string property) : ArgumentTransformationAttribute
+public sealed class IdTransformationAttribute(string property)
+    : ArgumentTransformationAttribute, IArgumentRule
 {
     internal const string OfLease = "LeaseId";
     internal const string OfMember = "MemberId";
@@ -29,6 +30,12 @@ public sealed class IdTransformationAttribute(string property) : ArgumentTransfo
     /// <inheritdoc/>
     public override object? Transform(EngineIntrinsics engineIntrinsics, object? inputData)
     {
+        // PowerShell cannot pass null as a number.
+        if (Property == OfLease && !IsList && KvValue.Plain(inputData) is null)
+        {
+            return long.MinValue;
+        }
+
         var ids = IdsOf(inputData);
         var type = Property == OfLease ? typeof(long[]) : typeof(ulong[]);
         return IsList
@@ -37,6 +44,9 @@ public sealed class IdTransformationAttribute(string property) : ArgumentTransfo
             ? KvClusterItem.Converted(inputData, list)
             : ids;
     }
+
+    string? IArgumentRule.FindProblem(object? argument) =>
+        argument is long.MinValue ? ArgumentRules.Empty : null;
 
     private object? IdsOf(object? inputData)
     {

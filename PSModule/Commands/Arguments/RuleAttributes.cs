@@ -3,7 +3,9 @@
 
 using System.Collections;
 using System.Globalization;
+using System.Management.Automation;
 using System.Text.RegularExpressions;
+using Kv.PowerShell.Client;
 
 namespace Kv.PowerShell.Commands;
 
@@ -30,17 +32,22 @@ internal sealed class NotEmptyAttribute : Attribute, IArgumentRule
     };
 }
 
-/// <summary>Refuses an integer outside a range.</summary>
+/// <summary>Refuses an integer outside a range, and an empty argument.</summary>
 [AttributeUsage(AttributeTargets.Property)]
-internal sealed class WithinAttribute(long minimum, long maximum) : Attribute, IArgumentRule
+internal sealed class WithinAttribute(long minimum, long maximum)
+    : ArgumentTransformationAttribute, IArgumentRule
 {
     public long Minimum => minimum;
 
     public long Maximum => maximum;
 
+    /// <summary>PowerShell cannot pass null as a number, and would pass empty text as 0.</summary>
+    public override object? Transform(EngineIntrinsics engineIntrinsics, object? inputData) =>
+        KvValue.Plain(inputData) is null or "" ? int.MinValue : inputData;
+
     public string? FindProblem(object? argument)
     {
-        if (argument is null)
+        if (argument is int.MinValue or (long)int.MinValue)
         {
             return ArgumentRules.Empty;
         }
@@ -57,7 +64,7 @@ internal sealed class WithinAttribute(long minimum, long maximum) : Attribute, I
         }
 
         return Maximum >= int.MaxValue && number < Minimum
-            ? FormattableString.Invariant($"is empty or too small. It must be at least {Minimum}")
+            ? FormattableString.Invariant($"must be at least {Minimum}")
             : FormattableString.Invariant($"must be between {Minimum} and {Maximum}");
     }
 }

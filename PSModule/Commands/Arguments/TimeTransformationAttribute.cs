@@ -12,10 +12,13 @@ public sealed class TimeTransformationAttribute : ArgumentTransformationAttribut
     /// <summary>Stands for an empty argument. A script may pass the minimum itself, for "since ever".</summary>
     private static readonly DateTime Unset = DateTime.MinValue.AddTicks(1);
 
+    /// <summary>True for a parameter for which null means that there is no time.</summary>
+    public bool AllowsNull { get; set; }
+
     /// <inheritdoc/>
     public override object? Transform(EngineIntrinsics engineIntrinsics, object? inputData)
     {
-        if (KvValue.Plain(inputData) is null or "")
+        if (KvValue.Plain(inputData) is "" || (inputData is null && !AllowsNull))
         {
             return Unset;
         }

@@ -23,7 +23,7 @@ public sealed class GetKvLogCommand : MachineCommandBase
 
     /// <summary>Leaves out earlier entries.</summary>
     [Parameter]
-    [TimeTransformation]
+    [TimeTransformation(AllowsNull = true)]
     public DateTime? Since { get; set; }
 
     private protected override bool IsReadOnly => true;

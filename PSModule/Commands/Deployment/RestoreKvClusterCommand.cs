@@ -30,7 +30,7 @@ public sealed class RestoreKvClusterCommand : RecoveryCommandBase
 
     /// <summary>Restores everything written before this time, with a precision of one second. By default, the latest state.</summary>
     [Parameter(ParameterSetName = ByTime)]
-    [TimeTransformation]
+    [TimeTransformation(AllowsNull = true)]
     public DateTime? At { get; set; }
 
     /// <summary>Restores this revision instead of a time.</summary>

@@ -12,9 +12,10 @@ public sealed class UpdateKvClusterKeyCommand : MachineCommandBase
     /// <summary>The last step to run. After Add, give the clients the new authority. After Swap, issue new client certificates. Drop, the
     /// default, ends the trust in the old key.</summary>
     [Parameter]
-    [ValidateSet("Add", "Swap", "Drop")]
-    public string Until { get; set; } = "Drop";
+    [UnsetTransformation((KvKeyRotationStep)(-1))]
+    [NotEmpty]
+    public KvKeyRotationStep Until { get; set; } = KvKeyRotationStep.Drop;
 
     private protected override object? Run(Fleet fleet, Inspection inspection) =>
-        Execute(fleet, KeyPlan.For(inspection.OfSettledMembers(), Until))?.Cluster;
+        Execute(fleet, KeyPlan.For(inspection.OfSettledMembers(), Until.ToString()))?.Cluster;
 }

@@ -51,7 +51,7 @@ public sealed class RestoreKvSnapshotCommand : NodeProgramCommandBase
     /// state.</summary>
     [Parameter(ParameterSetName = BackupByNode)]
     [Parameter(ParameterSetName = BackupByDirectory)]
-    [TimeTransformation]
+    [TimeTransformation(AllowsNull = true)]
     public DateTime? At { get; set; }
 
     /// <summary>Restores this revision instead of a time.</summary>
@@ -126,7 +126,7 @@ public sealed class RestoreKvSnapshotCommand : NodeProgramCommandBase
     /// <summary>The current time, from which the new revision follows. Members that are restored by separate
     /// commands need the same time.</summary>
     [Parameter]
-    [TimeTransformation]
+    [TimeTransformation(AllowsNull = true)]
     public DateTime? BumpTime { get; set; }
 
     /// <summary>Renames a data directory that is not empty, by appending the time to its name.</summary>

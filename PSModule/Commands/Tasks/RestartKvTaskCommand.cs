@@ -18,7 +18,7 @@ public sealed class RestartKvTaskCommand : TaskCommandBase
     /// of the schedule if the task has never run.</summary>
     [Parameter(Position = 1, ValueFromPipelineByPropertyName = true)]
     [NotUnset]
-    [TimeTransformation]
+    [TimeTransformation(AllowsNull = true)]
     public DateTime? Occurrence { get; set; }
 
     private protected override bool FollowsInput => true;
