@@ -29,6 +29,65 @@ public sealed class ChangeTests(SharedServer server)
     }
 
     [Fact]
+    public async Task A_restore_changes_a_secret_only_if_the_caller_says_so()
+    {
+        await _kv.PutSecretAsync(_folder + "password", "leaked");
+        var good = await _kv.PutAsync(_folder + "pool", "1");
+        await _kv.PutSecretAsync(_folder + "password", "rotated");
+        await _kv.PutAsync(_folder + "pool", "2");
+
+        var refusal =
+            await Assert.ThrowsAsync<KvConflictException>(() => _kv.RestorePrefixAsync(_folder, good));
+        var excluded = await _kv.RestorePrefixAsync(_folder, good, new() { ExcludeSecrets = true });
+        var included = await _kv.RestorePrefixAsync(_folder, good, new() { IncludeSecrets = true });
+
+        Assert.Contains("IncludeSecrets or ExcludeSecrets", refusal.Message, StringComparison.Ordinal);
+        Assert.Equal(_folder + "pool", Assert.Single(excluded).Key);
+        Assert.Equal(_folder + "password", Assert.Single(included).Key);
+    }
+
+    [Fact]
+    public async Task A_sync_takes_over_an_expiring_key_only_if_the_caller_says_so()
+    {
+        await _kv.PutAsync(_folder + "k0", "node1", TimeSpan.FromHours(1));
+
+        var refusal =
+            await Assert.ThrowsAsync<KvConflictException>(() => _kv.SyncPrefixAsync(_folder, Values(1)));
+        await _kv.SyncPrefixAsync(_folder, Values(1), new() { OverwriteExpiring = true });
+
+        Assert.Contains("OverwriteExpiring", refusal.Message, StringComparison.Ordinal);
+        Assert.Equal(0, (await _kv.GetAsync(_folder + "k0"))!.LeaseId);
+    }
+
+    [Fact]
+    public async Task A_reference_to_a_secret_and_a_prefix_with_a_star_are_refused()
+    {
+        KvValue reference = "kv-secret:" + new string('1', 32);
+        Dictionary<string, KvValue> settings = new() { ["banner"] = reference };
+
+        await Assert.ThrowsAsync<ArgumentException>(() => _kv.PutAsync(_folder + "banner", reference));
+        await Assert.ThrowsAsync<ArgumentException>(() => _kv.SyncPrefixAsync(_folder, settings));
+        Assert.Throws<ArgumentException>(() => _kv.Transaction().Put(_folder + "banner", reference));
+        await Assert.ThrowsAsync<ArgumentException>(() => _kv.SyncPrefixAsync(_folder + "*", Values(1)));
+    }
+
+    [Fact]
+    public async Task Changes_are_undone_one_after_the_other()
+    {
+        foreach (var release in new[] { "1", "2", "3" })
+        {
+            await _kv.PutAsync(_folder + "release", release);
+        }
+
+        foreach (var change in await _kv.GetChangesAsync(_folder).Take(2).ToListAsync())
+        {
+            await _kv.UndoAsync(change);
+        }
+
+        Assert.Equal("1", (await _kv.GetAsync(_folder + "release"))!.Value.ToString());
+    }
+
+    [Fact]
     public async Task A_large_transaction_is_one_revision_and_keeps_its_conditions()
     {
         Assert.True((await Large().CommitAsync()).Succeeded);

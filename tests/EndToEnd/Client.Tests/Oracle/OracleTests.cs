@@ -11,7 +11,11 @@ public sealed class OracleTests(OracleTests.Releases releases, ITestOutputHelper
 {
     /// <summary>The only changes of a successful result. Each has a phrase that the changelog repeats, and
     /// the reason why the result of the previous release was wrong.</summary>
-    private static readonly Dictionary<string, string> Exceptions = [];
+    private static readonly Dictionary<string, string> Exceptions = new()
+    {
+        ["a boolean is stored as true or false"] = "An export quoted False, so programs read it as true.",
+        ["a comparison omits keys with equal values"] = "A correct restore looked like a failed one.",
+    };
 
     public static TheoryData<string> Names => [.. Script.All.Select(script => script.Name)];
 

@@ -20,9 +20,9 @@ internal sealed class Scene(KvClient admin, string id, bool isAmongTasks)
 
     public const string LockOwner = "pipeline";
 
-    /// <summary>The input of imports and syncs: a changed, an equal, a new and an expiring key.</summary>
+    /// <summary>The input of imports and syncs: a changed, an equal and a new key.</summary>
     public static readonly Dictionary<string, string> Settings =
-        new() { ["a"] = "new", ["b"] = "old", ["d"] = "new", ["session"] = "new" };
+        new() { ["a"] = "new", ["b"] = "old", ["d"] = "new" };
 
     /// <summary>The permanent keys of the folder at <see cref="Past"/>.</summary>
     public static readonly Dictionary<string, string> PastKeys = new()

@@ -15,7 +15,7 @@ public sealed class LeaseCommandTests
     public void A_life_etcd_would_refuse_is_refused_before_it_is_sent(string seconds)
     {
         using var shell = new Shell();
-        Assert.StartsWith("ParameterArgumentValidationError", shell.Run($"New-KvLease {seconds}").ErrorId);
+        Assert.Equal("KvArgumentInvalid", shell.Run($"New-KvLease {seconds}").ErrorId);
     }
 
     [Fact]

@@ -20,6 +20,8 @@ public sealed class DenialLawTests(Sandbox sandbox) : IClassFixture<Sandbox>
     {
         List<string> continued = [];
         var refused = 0;
+        // A connection repeats its requests while there is no leader.
+        sandbox.Run("$PSDefaultParameterValues['Connect-KvCluster:OperationTimeoutSeconds'] = 1");
         foreach (var command in Commands.Imported.Values.ExceptBy(HealthChecks, static one => one.Name))
         {
             var continues = Run(command, FakeReply.Error(status, code, message));

@@ -44,11 +44,6 @@ public sealed partial class DurationTests : IDisposable
             {
                 Assert.Contains("whole number of days", Assert.Single(result.Errors).ToString());
             }
-            else if (parameter.Name == "DurationSeconds" && seconds > 3600)
-            {
-                // A measurement keeps every latency in memory.
-                Assert.Contains($"{seconds} argument is greater than the maximum", Assert.Single(result.Errors).ToString());
-            }
             else
             {
                 Assert.Equal((parameter.Name, seconds / unit), (parameter.Name, Number(result)));

@@ -13,7 +13,7 @@ public sealed class KvValueTests
         { 0.1 + 0.2, "0.30000000000000004" },
         { 1.50m, "1.50" },
         { -3, "-3" },
-        { true, "True" },
+        { true, "true" },
         { DayOfWeek.Friday, "Friday" },
         { new DateTime(2026, 1, 2, 3, 4, 5, 6, DateTimeKind.Utc), "2026-01-02T03:04:05.0060000Z" },
         { new DateTimeOffset(2026, 1, 2, 3, 4, 5, TimeSpan.FromHours(1)), "2026-01-02T03:04:05.0000000+01:00" },

@@ -26,4 +26,46 @@ public sealed class DataKeyReplacementTests
         Assert.Equal((false, 3), (next.IsContinued, secrets.Ring.Keys.Count));
         Assert.Empty(node.Engine.Context.Warnings.Current);
     }
+
+    [Fact]
+    public async Task A_replacement_waits_for_a_snapshot_that_holds_the_earlier_versions()
+    {
+        using ManualResetEventSlim begun = new(), mayWrite = new(initialState: true);
+        await using var node = await RunningNode.StartAsync(
+            configure: options => options with { SnapshotCount = 5 }, disk: new ObservedDisk(HoldSnapshot));
+        var (store, secrets) = (node.Engine.Store, node.Engine.Secrets);
+        await node.PostAsync("/v3/secrets/store", """{"secrets":[{"key":"YQ=="},{"key":"Yg=="}]}""");
+        mayWrite.Reset();
+        await WriteUntilAsync(() => begun.IsSet);
+
+        var earlierKey = store.State.Secrets.DataKey;
+        var replacing = secrets.ReplaceDataKeyAsync(default);
+        await WriteUntilAsync(() => store.State.Secrets.DataKey != earlierKey);
+        // The encryption is one log entry, which these later entries would follow.
+        var start = store.State.AppliedIndex;
+        await WriteUntilAsync(() => store.State.AppliedIndex > start + 20);
+        var outdated = store.State.Secrets.OutdatedCount;
+        mayWrite.Set();
+
+        Assert.Equal((2, 2), (outdated, (await replacing).Versions));
+
+        void HoldSnapshot(string path)
+        {
+            if (path.Contains(".snap", StringComparison.Ordinal) && !mayWrite.IsSet)
+            {
+                begun.Set();
+                mayWrite.Wait(RunningNode.TimeLimit);
+            }
+        }
+
+        async Task WriteUntilAsync(Func<bool> isDone)
+        {
+            using var limit = new CancellationTokenSource(RunningNode.TimeLimit);
+            while (!isDone())
+            {
+                limit.Token.ThrowIfCancellationRequested();
+                await node.PostAsync("/v3/kv/put", """{"key":"Yw==","value":"Yw=="}""");
+            }
+        }
+    }
 }

@@ -52,7 +52,8 @@ internal sealed class RunningNode : IAsyncDisposable
     /// <param name="configure">Changes the options.</param>
     /// <param name="beforeClients">Called with the address for metrics before the client port opens.</param>
     public static async Task<RunningNode> StartAsync(
-        bool hasQuorum = true, Func<NodeOptions, NodeOptions>? configure = null, Func<string, Task>? beforeClients = null, IBackupStore? backup = null)
+        bool hasQuorum = true, Func<NodeOptions, NodeOptions>? configure = null, Func<string, Task>? beforeClients = null, IBackupStore? backup = null,
+        IDisk? disk = null)
     {
         var directory = Directory.CreateTempSubdirectory("kv-api-");
         var names = hasQuorum ? new[] { "n1" } : ["n1", "n2", "n3"];
@@ -69,8 +70,8 @@ internal sealed class RunningNode : IAsyncDisposable
         };
         options = configure?.Invoke(options) ?? options;
         var storage = await NodeStorage.OpenAsync(
-            options, new NoClusters(), new PhysicalDisk(), HostServices.OfProcess, NullLogger.Instance, CancellationToken.None,
-            values: ValuesOnDisk);
+            options, new NoClusters(), disk ?? new PhysicalDisk(), HostServices.OfProcess,
+            NullLogger.Instance, CancellationToken.None, values: ValuesOnDisk);
         storage.Backup = backup;
         var parts = new NodeParts(options, NodeTls.None, storage, new NodeMetrics(), NullLoggerFactory.Instance);
         using var timeLimit = new CancellationTokenSource(TimeLimit);

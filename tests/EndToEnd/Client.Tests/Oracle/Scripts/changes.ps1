@@ -89,3 +89,22 @@ Restore-KvKey web/ -Revision $revision -Confirm:$false
 $revision = (Get-KvKey counter).ModRevision
 Invoke-KvTask invoices -Schedule $env:RECENT_SCHEDULE { Set-KvKey counter 10 }
 Restore-KvKey * -Prefix -Revision $revision -Confirm:$false
+
+## restore a folder whose secret was rotated
+# now ends with: -ExcludeSecrets
+Set-KvKey app/db/password leaked -Secret
+$revision = (Set-KvKey app/color red -PassThru).ModRevision
+Set-KvKey app/db/password rotated -Secret
+Restore-KvKey app/ -Revision $revision -Confirm:$false
+
+## restore the revision before the end of a pipeline
+# now ends with: for the state before that command
+Get-KvKey app/db/* | Set-KvKey -Value new -Batch 1
+Restore-KvKey app/ -Revision ((Get-KvChange app/ | Select-Object -First 1).Revision - 1) -Confirm:$false
+
+## compare a folder after its restore
+# exception: a comparison omits keys with equal values
+# differs: ./changed.txt
+$revision = (Get-KvKey counter).ModRevision
+Set-KvKey app/color red; Restore-KvKey app/ -Revision $revision -Confirm:$false
+(Compare-KvRevision $revision -Prefix app/).Key > changed.txt

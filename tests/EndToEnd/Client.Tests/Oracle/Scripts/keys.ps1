@@ -253,3 +253,17 @@ $own = Connect-KvCluster own -NoDefault
 $operations = 1..3 | ForEach-Object { New-KvOperation Put "batch/$_" $_ }
 $null = Invoke-KvTransaction -Then $operations -Connection $own -ErrorAction SilentlyContinue
 Test-KvKey batch/1 -Connection $own > out.txt
+
+## store a flag
+# exception: a boolean is stored as true or false
+# differs: flags/dark
+Set-KvKey flags/dark $false
+
+## wait until a pattern is absent
+# now ends with: use Watch-KvKey
+Wait-KvKey job/* -Absent
+
+## continue after a missing secret
+# previous error: KvKeyNotFound
+# now ends with: -ErrorAction
+Set-Content app.conf "Password=$(Get-KvSecret app/missing -AsPlainText)"
