@@ -19,7 +19,7 @@ internal static class KvPathCalls
     /// <param name="path">The path with its query.</param>
     /// <param name="unsupported">The error for members without this endpoint.</param>
     /// <param name="call">The context of the request.</param>
-    /// <exception cref="KvException">No member could be reached.</exception>
+    /// <exception cref="KvException">Every member refused, or could not be reached.</exception>
     public static async Task<(JObject? Response, string Errors)> GetFirstAsync(
         this KvClient client, string path, string unsupported, KvCall call)
     {
@@ -34,6 +34,12 @@ internal static class KvPathCalls
                 if (status == Ok)
                 {
                     return (JObject.Parse(text), string.Empty);
+                }
+
+                if (FailureOf(status) is { } code)
+                {
+                    var reason = ErrorIn(text) ?? $"it answers with the HTTP status {status}";
+                    throw ServerError.ToException(code, $"{endpoint.Text}: {reason}.", endpoint.Text);
                 }
 
                 errors.Add($"{endpoint.Text}: {ErrorIn(text) ?? unsupported}");
@@ -61,6 +67,15 @@ internal static class KvPathCalls
         var (_, text) = await client.GetAsync(endpoint, "/version", call).ConfigureAwait(false);
         return (string?)ObjectIn(text)?["kvnode"];
     }
+
+    /// <summary>These statuses do not say whether the member has the data.</summary>
+    private static KvStatusCode? FailureOf(int status) => status switch
+    {
+        401 => KvStatusCode.Unauthenticated,
+        403 => KvStatusCode.PermissionDenied,
+        500 or 502 or 503 or 504 => KvStatusCode.Unavailable,
+        _ => null,
+    };
 
     /// <summary>Returns the error in a response; null if the response is not Kv's.</summary>
     private static string? ErrorIn(string text) => ObjectIn(text) is { } body ? (string?)body["error"] ?? text : null;

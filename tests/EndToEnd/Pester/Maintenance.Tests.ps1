@@ -76,6 +76,8 @@ Describe 'A cluster' -Tag Extended {
 
     It 'is measured without leaving keys behind' -Tag Extended {
         Measure-KvPerformance -WhatIf | Should -BeNullOrEmpty
+        # A measurement keeps every latency in memory.
+        { Measure-KvPerformance -DurationSeconds 2h } | Should -Throw '*between 1 and 3600*'
         $results = Measure-KvPerformance Put, Get, SerializableGet -DurationSeconds 1 -Concurrency 4
         $results.Operation | Should -Be Put, Get, SerializableGet
         foreach ($result in $results) {

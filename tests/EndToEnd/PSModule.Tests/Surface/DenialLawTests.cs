@@ -10,8 +10,10 @@ namespace PSModule.Tests.Surface;
 [Trait("Tier", "extended")]
 public sealed class DenialLawTests(Sandbox sandbox) : IClassFixture<Sandbox>
 {
-    /// <summary>Their result says whether the cluster is available.</summary>
-    private static readonly string[] HealthChecks = ["Test-KvClusterHealth", "Test-KvConnection"];
+    /// <summary>These succeed without the cluster: two report whether it is available, and a profile
+    /// describes the connection.</summary>
+    private static readonly string[] Independent =
+        ["Test-KvClusterHealth", "Test-KvConnection", "Export-KvProfile"];
 
     [Theory]
     [InlineData(403, 7, "etcdserver: permission denied")]
@@ -22,7 +24,7 @@ public sealed class DenialLawTests(Sandbox sandbox) : IClassFixture<Sandbox>
         var refused = 0;
         // A connection repeats its requests while there is no leader.
         sandbox.Run("$PSDefaultParameterValues['Connect-KvCluster:OperationTimeoutSeconds'] = 1");
-        foreach (var command in Commands.Imported.Values.ExceptBy(HealthChecks, static one => one.Name))
+        foreach (var command in Commands.Imported.Values.ExceptBy(Independent, static one => one.Name))
         {
             var continues = Run(command, FakeReply.Error(status, code, message));
             if (sandbox.HasRequests)
