@@ -80,11 +80,13 @@ public sealed class SecretTests(SharedServer server)
     {
         var first = await _kv.PutSecretAsync("rotated/a", "first");
         var second = await _kv.PutSecretAsync("rotated/a", "second");
-        await _kv.RestorePrefixAsync("rotated/", first);
+        KvChangeOptions withSecrets = new() { IncludeSecrets = true };
+        await _kv.RestorePrefixAsync("rotated/", first, withSecrets);
 
         Assert.Equal(1, await _kv.ClearSecretAsync("rotated/a"));
 
-        await Assert.ThrowsAnyAsync<KvException>(() => _kv.RestorePrefixAsync("rotated/", second));
+        await Assert.ThrowsAnyAsync<KvException>(
+            () => _kv.RestorePrefixAsync("rotated/", second, withSecrets));
         Assert.Equal("first", (await _kv.GetSecretAsync("rotated/a"))!.Value.ToString());
     }
 

@@ -145,11 +145,10 @@ Describe 'Get-KvKey' {
         Remove-KvKey nothing* -Force | Should -BeNullOrEmpty
     }
 
-    It 'suggests -Prefix for a key that looks like a prefix' {
-        { Get-KvKey n/ } | Should -Throw "*'n/' does not exist*-Prefix*"
-        { Remove-KvKey n/ } | Should -Throw "*'n/' does not exist*-Prefix*"
-        $null = Get-KvKeyHistory n/ -WarningVariable warned -WarningAction SilentlyContinue
-        "$warned" | Should -BeLike '*-Prefix*'
+    It 'refuses a key that looks like a folder' {
+        { Get-KvKey n/ } | Should -Throw "*'n/' stands for several keys*write 'n/``*'*"
+        { Remove-KvKey n/ } | Should -Throw "*'n/' stands for several keys*write 'n/``*'*"
+        { Get-KvKeyHistory n/ } | Should -Throw "*'n/' stands for several keys*write 'n/``*'*"
     }
 
     It 'can be piped to other cmdlets' {

@@ -73,10 +73,10 @@ Describe 'Parameters' {
     }
 
     Context 'Export-KvKey' {
-        It 'suggests -Prefix for a/, and writes nothing: <_>' -ForEach 'o.json', 'o.yaml', 'o.jsonl', 'folder/' {
+        It 'refuses a/ as a key, and writes nothing: <_>' -ForEach 'o.json', 'o.yaml', 'o.jsonl', 'folder/' {
             Set-KvKey a/b 1
             $path = "$TestDrive/$_"
-            { Export-KvKey $path a/ } | Should -Throw "*use -Prefix 'a/'*" -ErrorId 'KvKeyNotFound,*'
+            { Export-KvKey $path a/ } | Should -Throw "*write 'a/``*'*" -ErrorId 'KvArgumentInvalid,*'
             Test-Path $path | Should -BeFalse
         }
 

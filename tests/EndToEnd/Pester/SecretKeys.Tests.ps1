@@ -150,12 +150,13 @@ Describe 'A secret' {
     It 'is restored with its folder, or left out' {
         $past = Get-Revision ${app}login
         Set-KvKey ${app}login new -Secret
-        Restore-KvKey $app -Revision $past -Confirm:$false 6>$null
+        Restore-KvKey $app -Revision $past -IncludeSecrets -Confirm:$false 6>$null
         Get-KvSecret ${app}login -AsPlainText | Should -Be $plain
         Set-KvKey ${app}login new -Secret
         Set-KvKey ${app}host db2
         Clear-KvSecret ${app}login -Confirm:$false
-        { Restore-KvKey $app -Revision $past -WhatIf } | Should -Throw '*-ExcludeSecrets*' -ErrorId 'KvSecretNotFound*'
+        { Restore-KvKey $app -Revision $past -IncludeSecrets -WhatIf } |
+            Should -Throw '*-ExcludeSecrets*' -ErrorId 'KvSecretNotFound*'
         Restore-KvKey $app -Revision $past -ExcludeSecrets -Confirm:$false 6>$null
         (Get-KvKey ${app}host).Value, (Get-KvSecret ${app}login -AsPlainText) | Should -Be db1, new
     }
@@ -216,7 +217,7 @@ Describe 'Files and secrets' {
 
     It 'syncs the settings next to secrets, which may change in the meantime' {
         Set-KvKey ${app}list/1/login $secure
-        Set-Content "$file.json" '{ "port": 1, "login": null, "list": [{ "name": "a" }] }'
+        Set-Content "$file.json" '{ "port": 1, "list": [{ "name": "a" }, {}] }'
         $null = Import-KvKey "$file.json" -Prefix $app
         (Sync-KvKey "$file.json" $app -Delete -OutPlan $file 6>$null).Key | Should -Be ${app}host
         Set-KvKey ${app}login new -Secret
