@@ -407,7 +407,7 @@ Describe 'The records of changes' -Tag Extended {
     It 'are undone to an absent key if its earlier lease has ended' {
         $lease = New-KvLease 1h
         Set-KvKey "${folder}instance" up -LeaseId $lease.LeaseId
-        Sync-KvKey (New-Settings 'b=9', 'instance=down') $folder
+        Sync-KvKey (New-Settings 'b=9', 'instance=down') $folder -IncludeLeased
         $lease | Remove-KvLease
         Get-KvChange $folder | Select-Object -First 1 | Undo-KvChange
         Get-Text $folder | Should -Be "${folder}b=2", "${folder}c=3"
@@ -465,9 +465,9 @@ Describe 'The records of changes' -Tag Extended {
         { Get-KvChange $folder.TrimEnd('/') } | Should-FailOnce KvKeyNotFound
     }
 
-    It 'are not undone if their keys have changed since, or if several are piped' {
+    It 'are not undone if their keys have changed since, or if all are piped' {
         $last = Get-KvChange $folder | Select-Object -First 1
-        { Get-KvChange $folder | Undo-KvChange } | Should -Throw '*Select-Object -First 1*'
+        { Get-KvChange $folder | Undo-KvChange } | Should -Throw '*All 2 listed changes*add -Force*'
         Set-KvKey "${folder}c" 4
         $failure = { $last | Undo-KvChange } | Should -Throw "*'${folder}c'*" -ErrorId 'KvConflict*' -PassThru
         $failure.Exception.RecommendedAction | Should -BeLike '*Restore-KvKey*'

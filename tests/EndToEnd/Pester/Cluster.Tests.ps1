@@ -48,7 +48,8 @@ Describe 'A local cluster' -Tag Extended {
             { Get-KvNode local* | Wait-KvCluster -TimeoutSec 1 } |
                 Should -Throw -ErrorId 'KvTimeout*' -ExpectedMessage '*2 of 3 members*' -ErrorAction Stop
         }
-        $shell = [powershell]::Create().AddScript("Import-Module '$((Get-Module Kv).Path)'; Get-KvNode local* | Wait-KvCluster -TimeoutSec 1")
+        $wait = 'Get-KvNode local* | Wait-KvCluster -TimeoutSec 1 -ErrorAction Continue'
+        $shell = [powershell]::Create().AddScript("Import-Module '$((Get-Module Kv).Path)'; $wait")
         Wait-Spec {
             $null = $shell.Invoke()
             $shell.Streams.Progress.StatusDescription -like 'its state is Degraded, with 2 of 3 members online; local-n2: *'

@@ -44,7 +44,7 @@ Describe '<_>' -Tag Extended -ForEach 'Sync-KvKey', 'Import-KvKey' {
         @{ base = '{debug: {path: x}, debugger: 1}'; later = 'debug: ~'; keys = 'debugger=1' }
         @{ base = '{a: {b: 1}, k: 1}'; later = 'a: null'; keys = 'k=1' }
         @{ base = 'a: {b: 1}'; later = 'a: {}'; keys = 'a/b=1' }
-        @{ base = '{a: 1, l: [x], k: 1}'; later = "a:`nl:`nnew:"; keys = 'k=1' }
+        @{ base = '{a: 1, l: [x], k: 1}'; later = "a:`nl: []`nnew:"; keys = 'k=1' }
         @{ base = 'l: [{a: {b: 1}}]'; later = 'l: [{a: , c: 2}]'; keys = 'l/0/c=2' }
         @{ base = '{"a:b": 1, "a:c": 1}'; later = '{"a:b": 2, a: {d: 2}}'; keys = 'a/d=2 a:b=2 a:c=1' }
         @{ base = 'a: {b: 1}'; later = 'a: 2'; keys = 'a=2' }

@@ -113,10 +113,11 @@ Describe 'A permission with a wildcard before its end' -Tag Extended {
         (Get-KvRole shop).Permission | Should -BeNullOrEmpty
     }
 
-    It 'is granted with a backtick, and revoked as <_>' -ForEach '`*/shop/*', '*/shop/*' {
+    It 'is granted and revoked with a backtick' {
         Grant-KvPermission shop '`*/shop/*' Read
         (Get-KvRole shop).Permission.From | Should -BeExactly '*/shop/'
-        Revoke-KvPermission shop $_
+        { Revoke-KvPermission shop '*/shop/*' } | Should -Throw '*write a backtick*'
+        Revoke-KvPermission shop '`*/shop/*'
         (Get-KvRole shop).Permission | Should -BeNullOrEmpty
     }
 }

@@ -147,7 +147,7 @@ public sealed class WatchResumeTests
     {
         var gateway = new FakeGateway(Lasting(new ConcurrentQueue<long>(), Event(6)));
         using var shell = Connect(gateway);
-        using var pipeline = shell.Create("Watch-KvKey a -TimeoutSec 1");
+        using var pipeline = shell.Create("Watch-KvKey a -TimeoutSec 1 -ErrorAction Continue");
         using var output = new System.Management.Automation.PSDataCollection<System.Management.Automation.PSObject>();
         var running = pipeline.BeginInvoke<System.Management.Automation.PSObject, System.Management.Automation.PSObject>(null, output);
         await Eventually.Holds(() => output.Count == 1, "the first event comes");

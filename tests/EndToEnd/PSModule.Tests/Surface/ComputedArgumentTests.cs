@@ -28,6 +28,9 @@ public sealed class ComputedArgumentTests(Sandbox sandbox) : IClassFixture<Sandb
                 var typed = sandbox.Effects($"{call}$b", set, parameter);
                 var computed = sandbox.Effects(
                     $"[pscustomobject]@{{ Source = $b }} | {call}{{ $_.Source }}", set, parameter);
+                // A piped key may be one of many, so a restore also checks the later changes.
+                var lines = computed.Split('\n');
+                computed = string.Join('\n', lines.Where(line => !line.Contains(Sandbox.LaterChanges)));
                 Assert.DoesNotMatch("(?m)^error (?!Kv)", typed);
                 Assert.True(typed == computed, $"{set.Name}, typed:\n{typed}\n\ncomputed:\n{computed}");
             }

@@ -15,6 +15,9 @@ public sealed class SandboxCollection;
 
 public sealed partial class Sandbox : IAsyncLifetime, IDisposable
 {
+    /// <summary>A part of the request for the changes after the only one.</summary>
+    internal const string LaterChanges = "\"min_revision\":\"2\"";
+
     private const string LockKey = "eC8x";
     private const string LockPrefix = "eC8=";
     private const string LockRow = $$"""{"key":"{{LockKey}}","create_revision":"4","lease":"1"}""";
@@ -199,6 +202,8 @@ public sealed partial class Sandbox : IAsyncLifetime, IDisposable
             || request.Body.Contains(LockKey, StringComparison.Ordinal) =>
             Reply($$""" "kvs":[{{LockRow}}],"count":"1" """),
         "/v3/kv/range" => Reply($$""" "kvs":[{{Row}}],"count":"1" """),
+        "/v3/changes/list" when request.Body.Contains(LaterChanges, StringComparison.Ordinal) =>
+            Reply(""" "changes":[] """),
         "/v3/changes/list" => Reply($$""" "changes":[{"revision":"1","events":[{"kv":{{Row}} }] }] """),
         "/v3/lease/grant" => Reply(""" "ID":"1","TTL":"600" """),
         "/v3/kv/txn" when request.Body.Contains(LockKey, StringComparison.Ordinal) =>
