@@ -1,5 +1,14 @@
 using System.Runtime.CompilerServices;
+using Kv.Client.Core.Calls;
+using Kv.Client.Core.Changes;
+using Kv.Client.Core.Host;
+using Kv.Client.Core.Keys;
+using Kv.Client.Core.Leases;
+using Kv.Client.Core.Locks;
 using Kv.Client.Core.Messages;
+using Kv.Client.Core.Secrets;
+using Kv.Client.Core.Tasks;
+using Kv.Client.Core.Watches;
 using Kv.Client.Transport;
 
 namespace Kv.Client;
@@ -58,7 +67,7 @@ public sealed class KvClient : IKvClient, IAsyncDisposable, IDisposable
     /// <inheritdoc/>
     public async IAsyncEnumerable<KvEntry> ListAsync(string prefix, [EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
-        var pager = new RangePager(Core, KeyBytes.PrefixRange(Ranges.Encode(prefix)));
+        var pager = new RangePager(Core, KeyRanges.OfPrefix(Ranges.Encode(prefix)));
         while (await pager.NextAsync(cancellationToken).ConfigureAwait(false) is { } page)
         {
             foreach (var row in page)
@@ -70,7 +79,7 @@ public sealed class KvClient : IKvClient, IAsyncDisposable, IDisposable
 
     /// <inheritdoc/>
     public Task<KvSnapshot> GetAllAsync(string prefix, CancellationToken cancellationToken = default) =>
-        LoadAsync(KeyBytes.PrefixRange(Ranges.Encode(prefix)), cancellationToken);
+        LoadAsync(KeyRanges.OfPrefix(Ranges.Encode(prefix)), cancellationToken);
 
     /// <inheritdoc/>
     public Task<KvEntry?> GetAtRevisionAsync(
@@ -86,7 +95,7 @@ public sealed class KvClient : IKvClient, IAsyncDisposable, IDisposable
     {
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(revision);
         return LoadAsync(
-            KeyBytes.PrefixRange(Ranges.Encode(prefix)) with { Revision = revision }, cancellationToken);
+            KeyRanges.OfPrefix(Ranges.Encode(prefix)) with { Revision = revision }, cancellationToken);
     }
 
     /// <inheritdoc/>
@@ -217,7 +226,7 @@ public sealed class KvClient : IKvClient, IAsyncDisposable, IDisposable
     /// <inheritdoc/>
     public IAsyncEnumerable<KvChangeBatch> WatchAsync(
         string prefix, long fromRevision = 0, CancellationToken cancellationToken = default) =>
-        WatchRangeAsync(KeyBytes.PrefixRange(Ranges.Encode(prefix)), fromRevision, cancellationToken);
+        WatchRangeAsync(KeyRanges.OfPrefix(Ranges.Encode(prefix)), fromRevision, cancellationToken);
 
     /// <inheritdoc/>
     public IAsyncEnumerable<KvChangeBatch> WatchKeyAsync(string key, long fromRevision = 0, CancellationToken cancellationToken = default) =>
@@ -225,7 +234,7 @@ public sealed class KvClient : IKvClient, IAsyncDisposable, IDisposable
 
     /// <inheritdoc/>
     public Task<KvView> OpenViewAsync(string prefix, CancellationToken cancellationToken = default) =>
-        KvView.OpenAsync(Core, KeyBytes.PrefixRange(Ranges.Encode(prefix)), cancellationToken);
+        KvView.OpenAsync(Core, KeyRanges.OfPrefix(Ranges.Encode(prefix)), cancellationToken);
 
     /// <inheritdoc/>
     public Task<KvLease> GrantLeaseAsync(TimeSpan timeToLive, CancellationToken cancellationToken = default)

@@ -1,5 +1,7 @@
 using System.Data.Common;
 using System.Globalization;
+using Kv.Client.Core.Host;
+using Kv.Client.Core.Logins;
 using Kv.Client.Transport;
 using Kv.Common.Options;
 using Microsoft.Extensions.Logging;

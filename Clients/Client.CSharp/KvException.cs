@@ -1,4 +1,5 @@
 using Grpc.Core;
+using Kv.Client.Core.Host;
 
 namespace Kv.Client;
 

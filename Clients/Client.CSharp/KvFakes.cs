@@ -1,5 +1,8 @@
 using System.Collections.Immutable;
+using Kv.Client.Core.Locks;
 using Kv.Client.Core.Messages;
+using Kv.Client.Core.Secrets;
+using Kv.Client.Core.Text;
 
 namespace Kv.Client;
 

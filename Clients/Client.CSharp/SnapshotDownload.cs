@@ -1,4 +1,5 @@
 using Grpc.Core;
+using Kv.Client.Core.Calls;
 using Kv.Client.Transport;
 using Kv.Common.Protos;
 

@@ -1,4 +1,5 @@
-using Kv.Client.Core;
+using Kv.Client.Core.Host;
+using Kv.Client.Core.Tasks;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;

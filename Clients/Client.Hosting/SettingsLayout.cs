@@ -1,5 +1,5 @@
 using System.Text.Json;
-using Kv.Client.Core;
+using Kv.Client.Core.Text;
 using Microsoft.Extensions.Configuration.Json;
 
 namespace Kv.Client.Hosting;

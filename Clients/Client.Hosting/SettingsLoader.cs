@@ -1,4 +1,4 @@
-using Kv.Client.Core;
+using Kv.Client.Core.Host;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Logging;
 

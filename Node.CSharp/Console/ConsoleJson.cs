@@ -1,5 +1,6 @@
 using System.Text.Json.Serialization;
-using Kv.Client.Core;
+using Kv.Client.Core.Locks;
+using Kv.Client.Core.Members;
 using Kv.Node.Engine.Integrity;
 using Kv.Node.Peers;
 

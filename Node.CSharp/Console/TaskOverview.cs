@@ -1,4 +1,6 @@
-using Kv.Client.Core;
+using Kv.Client.Core.Host;
+using Kv.Client.Core.Keys;
+using Kv.Client.Core.Tasks;
 using Kv.Core.Apply;
 using Kv.Core.Auth;
 using Kv.Core.Mvcc;

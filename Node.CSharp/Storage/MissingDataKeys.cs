@@ -1,4 +1,4 @@
-using Kv.Client.Core;
+using Kv.Client.Core.Keys;
 using Kv.Core.Apply;
 using Kv.Core.Secrets;
 

@@ -1,4 +1,4 @@
-using Kv.Client.Core;
+using Kv.Client.Core.Secrets;
 using Kv.Core.Apply;
 using Kv.Node.Options;
 

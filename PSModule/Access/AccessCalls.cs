@@ -37,30 +37,25 @@ internal static class AccessCalls
         System.Management.Automation.ErrorCategory.InvalidOperation,
         $"Someone else has changed users or roles {when}. Run the command again.");
 
-    public static Task<Response> RunAsync(this KvClient client, AccessStep step, KvCall call)
-    {
-        var (path, request) = RequestOf(step);
-        return client.SendAsync<Response>("/v3/auth/" + path, request, isRepeatable: false, call);
-    }
+    public static Task<Response> RunAsync(this KvClient client, AccessStep step, KvCall call) =>
+        client.SendAsync(RequestOf(step), call);
 
-    private static (string Path, object Request) RequestOf(AccessStep step) => step switch
+    private static ApiRequest<Response> RequestOf(AccessStep step) => step switch
     {
-        { Range: { } range, Result: Rights.None } =>
-            ("role/revoke", new RoleRequest(step.Role!, range.Key, range.End)),
-        { Range: { } range } =>
-            ("role/grant", new RoleNameRequest(step.Role!, PermissionOf(range, step.Result))),
-        { User: null, Adds: true } => ("role/add", new RoleNameRequest(step.Role!)),
-        { User: null } => ("role/delete", new RoleRequest(step.Role!)),
-        { Role: null, Adds: true } => ("user/add", NewUser(step.User)),
-        { Role: null } => ("user/delete", new UserRequest { Name = step.User }),
-        { Adds: true } => ("user/grant", new UserGrantRequest(step.User, step.Role)),
-        _ => ("user/revoke", new UserRequest { Name = step.User, Role = step.Role }),
+        { Range: { } range, Result: Rights.None } => new RoleRevokeRequest(step.Role!, range.Key, range.End),
+        { Range: { } range } => new RoleGrantRequest(step.Role!, PermissionOf(range, step.Result)),
+        { User: null, Adds: true } => new RoleAddRequest(step.Role!),
+        { User: null } => new RoleDeleteRequest(step.Role!),
+        { Role: null, Adds: true } => NewUser(step.User),
+        { Role: null } => new UserDeleteRequest(step.User),
+        { Adds: true } => new UserGrantRequest(step.User, step.Role),
+        _ => new UserRevokeRequest(step.User, step.Role),
     };
 
     /// <summary>A user with the option no_password can never get a password, and etcd would accept an empty
     /// one at a login. So etcd gets a password that nobody knows, and Kv ignores it.</summary>
-    private static UserRequest NewUser(string name) =>
-        new() { Name = name, Password = $"{Guid.NewGuid():N}{Guid.NewGuid():N}", IgnorePassword = true };
+    private static UserAddRequest NewUser(string name) =>
+        new(name) { Password = $"{Guid.NewGuid():N}{Guid.NewGuid():N}", IgnorePassword = true };
 
     private static Permission PermissionOf(AccessRange range, Rights rights) =>
         new() { Type = rights.ToString().ToUpperInvariant(), Key = range.Key, RangeEnd = range.End };
@@ -69,19 +64,17 @@ internal static class AccessCalls
     private static async Task<AccessPolicy?> TryReadAsync(KvClient client, KvCall call)
     {
         var policy = new AccessPolicy();
-        var users =
-            await client.AuthReadAsync("user/list", EmptyRequest.Instance, call).ConfigureAwait(false);
-        var roles =
-            await client.AuthReadAsync("role/list", EmptyRequest.Instance, call).ConfigureAwait(false);
+        var users = await client.SendAsync(new UserListRequest(), call).ConfigureAwait(false);
+        var roles = await client.SendAsync(new RoleListRequest(), call).ConfigureAwait(false);
         try
         {
             await ReadEachAsync(
                 users.Users,
-                name => client.AuthReadAsync("user/get", new UserRequest { Name = name }, call),
+                name => client.SendAsync(new UserGetRequest(name), call),
                 (name, user) => policy.SetUser(name, user.Roles)).ConfigureAwait(false);
             await ReadEachAsync(
                 Array.FindAll(roles.Roles, static name => name != AccessPolicy.Root),
-                name => client.AuthReadAsync("role/get", new RoleRequest(name), call),
+                name => client.SendAsync(new RoleGetRequest(name), call),
                 (name, role) => policy.Roles[name] = PermissionsOf(role)).ConfigureAwait(false);
             return policy;
         }

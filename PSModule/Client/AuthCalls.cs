@@ -8,15 +8,13 @@ namespace Kv.PowerShell.Client;
 
 internal static class AuthCalls
 {
-    private const string Path = "/v3/auth/";
-
     /// <summary>Gets whether authentication is enabled. etcd 3.4 lacks this call; there, the refusal of a login shows
     /// it.</summary>
     public static async Task<AuthStatusResponse> AuthStatusAsync(this KvClient client, KvCall call)
     {
         try
         {
-            return await client.SendAsync<AuthStatusResponse>(Path + "status", EmptyRequest.Instance, true, call).ConfigureAwait(false);
+            return await client.SendAsync(new AuthRevisionRequest(), call).ConfigureAwait(false);
         }
         catch (KvProtocolException failure) when (failure.Code == KvStatusCode.Unimplemented)
         {
@@ -28,8 +26,7 @@ internal static class AuthCalls
     {
         try
         {
-            await client.SendAsync<Response>(Path + "authenticate", EmptyRequest.Instance, true, call)
-                .ConfigureAwait(false);
+            await client.SendAsync(new AuthenticateRequest(), call).ConfigureAwait(false);
             return true;
         }
         catch (KvException refusal) when (refusal is not (KvConnectionException or KvTimeoutException))
@@ -37,7 +34,4 @@ internal static class AuthCalls
             return !refusal.Message.Contains("authentication is not enabled");
         }
     }
-
-    public static Task<AuthListResponse> AuthReadAsync(this KvClient client, string path, object request, KvCall call) =>
-        client.SendAsync<AuthListResponse>(Path + path, request, true, call);
 }

@@ -13,8 +13,6 @@ internal static class BackupListingCalls
     /// seconds for a destination that hangs.</summary>
     public static readonly TimeSpan Timeout = TimeSpan.FromMinutes(3);
 
-    private const string Path = "/kv/backup/periods";
-
     /// <summary>Returns the backups, oldest first; null if the members run etcd.</summary>
     /// <exception cref="KvException">The user is not root, or no member responded.</exception>
     public static async Task<BackupListing[]?> ListBackupsAsync(this KvClient client, KvCall call)
@@ -26,7 +24,7 @@ internal static class BackupListingCalls
         {
             try
             {
-                var response = await client.SendToAsync<Listing>(endpoint, Path, null, share)
+                var response = await client.ReadAsync<Listing>(endpoint, Page.BackupPeriods, share)
                     .ConfigureAwait(false);
 
                 // One member may lack the share that the others have.

@@ -200,17 +200,8 @@ internal static class ClientError
         };
     }
 
-    private static IEnumerable<string> Things(object? request) => request switch
-    {
-        MemberChangeRequest member => [$"member {member.Id:x}"],
-        MoveLeaderRequest move => [$"member {move.TargetId:x}"],
-        MemberAddRequest add => add.PeerUrls,
-        UserRequest { Name.Length: > 0 } user => [$"user '{user.Name}'"],
-        UserGrantRequest grant => [$"user '{grant.User}'", $"role '{grant.Role}'"],
-        RoleNameRequest role => [$"role '{role.Name}'"],
-        RoleRequest role => [$"role '{role.Role}'"],
-        _ => RequestSubject.Of(request).Select(Printable.Line),
-    };
+    private static IEnumerable<string> Things(object? request) =>
+        RequestSubject.Of(request).Select(Printable.Line);
 
     private static long RevisionOf(object? request) => request switch
     {

@@ -11,7 +11,6 @@ namespace Kv.PowerShell.Client;
 /// <summary>The core's link to one endpoint, over etcd's JSON gateway.</summary>
 internal sealed class HttpMember(KvClientOptions options, KvEndpoint endpoint, IRuntime runtime) : IMemberLink
 {
-    public const string StatusPath = "/v3/maintenance/status";
     public const string WatchPath = "/v3/watch";
 
     private const int CopyBytes = 64 * 1024;
@@ -27,33 +26,10 @@ internal sealed class HttpMember(KvClientOptions options, KvEndpoint endpoint, I
 
     public TimeSpan Silence => _sinceData?.Elapsed ?? Durations.Forever;
 
-    public async Task<T> CallAsync<T>(IRequest<T> request, Attempt attempt)
+    public async Task<T> CallAsync<T>(ApiRequest<T> request, Attempt attempt)
         where T : Response
     {
-        var path = request.Operation switch
-        {
-            "Range" or "Put" or "DeleteRange" or "Txn" => "/v3/kv/" + request.Operation.ToLowerInvariant(),
-            "LeaseGrant" => "/v3/lease/grant",
-            "LeaseRevoke" => "/v3/lease/revoke",
-            "LeaseKeepAlive" => "/v3/lease/keepalive",
-            "LeaseTimeToLive" => "/v3/lease/timetolive",
-            "Apply" => "/v3/changes/apply",
-            "ListChanges" => "/v3/changes/list",
-            "StoreSecrets" => "/v3/secrets/store",
-            "ReadSecrets" => "/v3/secrets/read",
-            "ClearSecrets" => "/v3/secrets/clear",
-            "ReplaceDataKey" => "/v3/secrets/datakey/replace",
-            "SaveDataKeys" => "/v3/secrets/datakey/save",
-            "ListAccess" => "/v3/security/access",
-            "ListOwnAccess" => "/v3/security/access/own",
-            "ChangeOwnPassword" => "/v3/security/password",
-            "SearchAudit" => "/v3/security/audit",
-            "ListSettings" => "/v3/security/settings",
-            "MemberList" => "/v3/cluster/member/list",
-            "AuthStatus" => "/v3/auth/status",
-            "Status" => StatusPath,
-            _ => throw new ArgumentOutOfRangeException(nameof(request)),
-        };
+        var path = request.Route.Path;
         if (request is not LeaseKeepAliveRequest)
         {
             return await RequestAsync<T>(path, request, attempt).ConfigureAwait(false);
@@ -73,7 +49,7 @@ internal sealed class HttpMember(KvClientOptions options, KvEndpoint endpoint, I
         if (attempt.Session.ClusterId is not null)
         {
             // Unlike /health, the paths below /kv check the cluster's id.
-            await GetTextAsync("/kv/joins", attempt).ConfigureAwait(false);
+            await GetTextAsync(Page.Joins.Path, attempt).ConfigureAwait(false);
         }
 
         // This makes a linearizable read. A full store is no reason to move, and a proxy may lack the path.
@@ -98,9 +74,8 @@ internal sealed class HttpMember(KvClientOptions options, KvEndpoint endpoint, I
         var password = options.Identity is { } identity
             ? await identity.GetAsync(endpoint.Text, attempt.Timeout).ConfigureAwait(false)
             : new NetworkCredential("", options.Credential!.Password).Password;
-        var login = new UserRequest { Name = options.Credential!.UserName, Password = password };
-        return (await RequestAsync<AuthenticateResponse>("/v3/auth/authenticate", login, attempt)
-            .ConfigureAwait(false)).Token;
+        var login = new AuthenticateRequest(options.Credential!.UserName, password);
+        return (await CallAsync(login, attempt).ConfigureAwait(false)).Token;
     }
 
     public Task DisconnectAsync()

@@ -11,7 +11,7 @@ namespace Kv.PowerShell.Client;
 /// <param name="stop">Canceled when the user stops the command, but not at the deadline.</param>
 /// <param name="forward">Receives the messages at once, if given.</param>
 internal sealed class KvCall(TimeSpan timeout, CancellationToken stop, Action<KvNote>? forward = null)
-    : ClientObserver
+    : ClientObserver, ILockObserver
 {
     /// <summary>Nobody reads the messages of a lease until its end.</summary>
     private const int NotesMax = 1000;
@@ -110,7 +110,7 @@ internal sealed class KvCall(TimeSpan timeout, CancellationToken stop, Action<Kv
 
     public override void QueueMoved() => Verbose("The queue has moved.");
 
-    public override void ElectionBlocked(LockState queue)
+    public void ElectionBlocked(LockState queue)
     {
         var blocker = queue.Blockers[0];
         if (Interlocked.Exchange(ref _reportedBlocker, blocker.CreateRevision) != blocker.CreateRevision)
@@ -119,7 +119,7 @@ internal sealed class KvCall(TimeSpan timeout, CancellationToken stop, Action<Kv
         }
     }
 
-    public override void LockWaiting(LockWait wait, LockState? queue)
+    public void LockWaiting(LockWait wait, LockState? queue)
     {
         if (queue is { Blockers.Count: > 0 })
         {

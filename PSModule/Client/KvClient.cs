@@ -91,35 +91,27 @@ internal sealed class KvClient : IDisposable
     public Task<MemberListResponse> CurrentMembersAsync(KvCall call) =>
         Core.SendAsync(new MemberListRequest { Linearizable = true }, call);
 
-    public Task<MemberAddResponse> MemberAddAsync(MemberAddRequest request, KvCall call) =>
-        SendAsync<MemberAddResponse>("/v3/cluster/member/add", request, false, call);
-
-    /// <param name="verb">The last part of the path: remove, promote or update.</param>
-    public Task<MemberListResponse> ChangeMemberAsync(string verb, MemberChangeRequest change, KvCall call) =>
-        SendAsync<MemberListResponse>("/v3/cluster/member/" + verb, change, false, call);
-
     /// <summary>Gets the status of this endpoint.</summary>
     public Task<StatusResponse> StatusAsync(KvEndpoint endpoint, Call call) =>
-        SendToAsync<StatusResponse>(endpoint, HttpMember.StatusPath, new StatusQuery(History: true), call);
+        SendToAsync(endpoint, new StatusQuery(History: true), call);
 
-    /// <summary>Sends a request for which the core has no message.</summary>
-    public Task<T> SendAsync<T>(string path, object request, bool isRepeatable, KvCall call)
+    public Task<T> SendAsync<T>(ApiRequest<T> request, KvCall call)
+        where T : Response => Core.SendAsync(request, call);
+
+    /// <summary>Sends a request only to this endpoint.</summary>
+    public Task<T> SendToAsync<T>(KvEndpoint endpoint, ApiRequest<T> request, Call call)
+        where T : Response =>
+        Core.SendAsync(request, CallPolicy.Of(request) with { Member = Endpoints.At(endpoint.Text) }, call);
+
+    /// <summary>Reads a page with JSON.</summary>
+    public Task<T> ReadAsync<T>(KvEndpoint endpoint, Page page, Call call)
         where T : class =>
-        RunAsync(
-            (member, attempt) => member.RequestAsync<T>(path, request, attempt),
-            new(isRepeatable) { Request = request }, call);
+        RunAsync((member, attempt) => member.RequestAsync<T>(page.Path, null, attempt), Only(endpoint), call);
 
-    /// <summary>Sends a request only to this endpoint. Without a request, this is a GET.</summary>
-    public Task<T> SendToAsync<T>(KvEndpoint endpoint, string path, object? request, Call call)
-        where T : class =>
+    /// <summary>Gets a page without a login, regardless of the HTTP status.</summary>
+    public Task<(int Status, string Text)> GetAsync(KvEndpoint endpoint, Page page, KvCall call) =>
         RunAsync(
-            (member, attempt) => member.RequestAsync<T>(path, request, attempt),
-            Only(endpoint) with { Request = request }, call);
-
-    /// <summary>Gets the response for a path without a login, regardless of the HTTP status.</summary>
-    public Task<(int Status, string Text)> GetAsync(KvEndpoint endpoint, string path, KvCall call) =>
-        RunAsync(
-            (member, attempt) => member.GetTextAsync(path, attempt),
+            (member, attempt) => member.GetTextAsync(page.Path, attempt),
             Only(endpoint) with { IsAnonymous = true }, call);
 
     /// <summary>Returns each endpoint with its share of the remaining time, for data that not all members

@@ -16,12 +16,12 @@ internal static class KvPathCalls
 
     /// <summary>Returns the first successful response, or null and the error of each member.</summary>
     /// <param name="client">The connection.</param>
-    /// <param name="path">The path with its query.</param>
+    /// <param name="page">The page to get.</param>
     /// <param name="unsupported">The error for members without this endpoint.</param>
     /// <param name="call">The context of the request.</param>
     /// <exception cref="KvException">Every member refused, or could not be reached.</exception>
     public static async Task<(JObject? Response, string Errors)> GetFirstAsync(
-        this KvClient client, string path, string unsupported, KvCall call)
+        this KvClient client, Page page, string unsupported, KvCall call)
     {
         var errors = new List<string>();
         var failures = new List<KvException>();
@@ -29,8 +29,8 @@ internal static class KvPathCalls
         {
             try
             {
-                var (status, text) = await client.GetAsync(endpoint, path, share).ConfigureAwait(false);
-                call.Verbose($"GET {endpoint.Text}{path}: {text.Trim()}");
+                var (status, text) = await client.GetAsync(endpoint, page, share).ConfigureAwait(false);
+                call.Verbose($"GET {endpoint.Text}{page.Path}: {text.Trim()}");
                 if (status == Ok)
                 {
                     return (JObject.Parse(text), string.Empty);
@@ -57,14 +57,15 @@ internal static class KvPathCalls
     /// <summary>Returns the members that are joining. etcd has none.</summary>
     public static async Task<MemberJoin[]> JoinsAsync(this KvClient client, KvCall call)
     {
-        var (response, _) = await client.GetFirstAsync("/kv/joins", "it does not support joins", call).ConfigureAwait(false);
+        var (response, _) = await client.GetFirstAsync(Page.Joins, "it does not support joins", call)
+            .ConfigureAwait(false);
         return response?["joins"]?.ToObject<MemberJoin[]>() ?? [];
     }
 
     /// <summary>Returns the version of a kvnode; null for any other server.</summary>
     public static async Task<string?> KvVersionAsync(this KvClient client, KvEndpoint endpoint, KvCall call)
     {
-        var (_, text) = await client.GetAsync(endpoint, "/version", call).ConfigureAwait(false);
+        var (_, text) = await client.GetAsync(endpoint, Page.Version, call).ConfigureAwait(false);
         return (string?)ObjectIn(text)?["kvnode"];
     }
 

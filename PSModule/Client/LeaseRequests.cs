@@ -27,14 +27,13 @@ internal static class LeaseRequests
     public static async Task<LeaseDetails> LeaseTimeToLiveAsync(
         this KvClient client, long id, bool withKeys, KvCall call)
     {
-        var answer = await client.SendAsync<LeaseDetails>(
-            "/v3/lease/timetolive", new LeaseTimeToLiveRequest { Id = id, Keys = withKeys }, true,
-            call).ConfigureAwait(false);
+        var request = new LeaseDetailsRequest(withKeys) { Id = id };
+        var answer = await client.SendAsync(request, call).ConfigureAwait(false);
         return answer.Ttl >= 0 && answer.GrantedTtl > 0 ? answer : throw Missing(id);
     }
 
     public static Task<LeaseListResponse> LeaseListAsync(this KvClient client, KvCall call) =>
-        client.SendAsync<LeaseListResponse>("/v3/lease/leases", EmptyRequest.Instance, true, call);
+        client.SendAsync(new LeaseListRequest(), call);
 
     private static KvNotFoundException Missing(long id) =>
         new(KvErrorId.LeaseNotFound, $"The lease {id:x16} does not exist.");

@@ -1,3 +1,4 @@
+using Kv.PowerShell.Client.Json;
 using Kv.PowerShell.Errors;
 
 namespace Kv.PowerShell.Client;
@@ -47,9 +48,8 @@ internal static class LockSearch
     {
         try
         {
-            var request = new { range.Key, range.RangeEnd };
-            var found = await client.SendAsync<QueueList>("/console/api/queues", request, true, call)
-                .ConfigureAwait(false);
+            var request = new QueueListRequest(range.Key, range.RangeEnd);
+            var found = await client.SendAsync(request, call).ConfigureAwait(false);
             return found.IsWhole ? found.Queues.Select(queue => KvText.Decode(queue.Name)) : null;
         }
         catch (KvException problem) when (!problem.IsUnanswered)
@@ -57,8 +57,4 @@ internal static class LockSearch
             return null;
         }
     }
-
-    private sealed record QueueList(QueueName[] Queues, bool IsWhole);
-
-    private sealed record QueueName(byte[] Name);
 }

@@ -13,8 +13,9 @@ internal static class RevisionTimeCalls
     /// <exception cref="KvException">No member knows the revision or could be reached.</exception>
     public static async Task<long> RevisionAtAsync(this KvClient client, DateTime time, KvCall call)
     {
-        var path = FormattableString.Invariant($"/kv/revision?at={new DateTimeOffset(time).ToUnixTimeMilliseconds()}");
-        var (response, errors) = await client.GetFirstAsync(path, "it does not record revision times (etcd never does)", call).ConfigureAwait(false);
+        const string Unsupported = "it does not record revision times (etcd never does)";
+        var (response, errors) =
+            await client.GetFirstAsync(Page.RevisionAt(time), Unsupported, call).ConfigureAwait(false);
         return response is not null ? (long)response["revision"]! : throw new KvNotFoundException(
             KvErrorId.TimeUnknown,
             $"No member knows the newest revision at {time.ToString("o", CultureInfo.InvariantCulture)}: {errors}.")

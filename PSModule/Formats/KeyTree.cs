@@ -1,7 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
-using Kv.Client.Core;
+using Kv.Client.Core.Keys;
 using Kv.PowerShell.Local;
 
 namespace Kv.Formats;

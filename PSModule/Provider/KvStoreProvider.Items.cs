@@ -77,7 +77,7 @@ public sealed partial class KvStoreProvider
                 + "To remove all keys, add /* to the path, or use Remove-KvKey *.");
         }
 
-        var intent = new RemoveIntent(KeyBytes.PrefixRange(item.Folder))
+        var intent = new RemoveIntent(KeyRanges.OfPrefix(item.Folder))
         {
             NamedKey = named is not null && Row(item) is not null ? named : null,
             Filter = Filters.IsEmpty ? null : selects,

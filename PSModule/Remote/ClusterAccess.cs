@@ -49,7 +49,7 @@ internal sealed class ClusterAccess : IDisposable
     {
         try
         {
-            var (status, text) = await GetAsync(endpoint, "/readyz").ConfigureAwait(false);
+            var (status, text) = await GetAsync(endpoint, Page.Readiness).ConfigureAwait(false);
             return status == Ok ? (Answer.Yes, null) : (Answer.No, Printable.Line(text.Trim()));
         }
         catch (KvException failure)
@@ -65,7 +65,7 @@ internal sealed class ClusterAccess : IDisposable
         using var client = Connect([], credential: null, certificate => presented = certificate.RawData);
         try
         {
-            await client.GetAsync(KvEndpoint.Parse(machine.Endpoint), "/version", Call())
+            await client.GetAsync(KvEndpoint.Parse(machine.Endpoint), Page.Version, Call())
                 .ConfigureAwait(false);
             return presented.SequenceEqual(expected) ? null : "it presents another certificate";
         }
@@ -91,8 +91,8 @@ internal sealed class ClusterAccess : IDisposable
         {
             var endpoint = KvEndpoint.Parse(machine.Endpoint);
             var header = (await _client.StatusAsync(endpoint, Call()).ConfigureAwait(false)).Header;
-            var list = await _client.SendToAsync<MemberListResponse>(
-                endpoint, "/v3/cluster/member/list", new MemberListRequest(), Call()).ConfigureAwait(false);
+            var list = await _client.SendToAsync(endpoint, new MemberListRequest(), Call())
+                .ConfigureAwait(false);
             return machine with
             {
                 Data = new() { ClusterId = $"{header.ClusterId:x}", Revision = header.Revision },
@@ -112,7 +112,7 @@ internal sealed class ClusterAccess : IDisposable
     {
         try
         {
-            return (await GetAsync(machine.Endpoint, "/metrics").ConfigureAwait(false)).Text;
+            return (await GetAsync(machine.Endpoint, Page.Metrics).ConfigureAwait(false)).Text;
         }
         catch (KvException)
         {
@@ -121,13 +121,13 @@ internal sealed class ClusterAccess : IDisposable
     }
 
     public Task<MemberListResponse> RemoveAsync(MachineFacts machine, ulong id) =>
-        SendAsync<MemberListResponse>(machine, "/v3/cluster/member/remove", new MemberChangeRequest(id));
+        _client.SendToAsync(KvEndpoint.Parse(machine.Endpoint), new MemberRemoveRequest(id), Call());
 
     public async Task<BackupStatus> BackupAsync(MachineFacts machine)
     {
         try
         {
-            return await SendAsync<BackupStatus>(machine, "/kv/backup").ConfigureAwait(false);
+            return await ReadAsync<BackupStatus>(machine, Page.Backup).ConfigureAwait(false);
         }
         catch (KvException failure)
         {
@@ -140,7 +140,7 @@ internal sealed class ClusterAccess : IDisposable
     {
         try
         {
-            var inventory = await SendAsync<Inventory>(machine, "/kv/inventory").ConfigureAwait(false);
+            var inventory = await ReadAsync<Inventory>(machine, Page.Inventory).ConfigureAwait(false);
             return machine with { Data = machine.Data with { Inventory = inventory } };
         }
         catch (KvException failure)
@@ -201,11 +201,11 @@ internal sealed class ClusterAccess : IDisposable
         });
     }
 
-    private Task<T> SendAsync<T>(MachineFacts machine, string path, object? request = null)
-        where T : class => _client.SendToAsync<T>(KvEndpoint.Parse(machine.Endpoint), path, request, Call());
+    private Task<T> ReadAsync<T>(MachineFacts machine, Page page)
+        where T : class => _client.ReadAsync<T>(KvEndpoint.Parse(machine.Endpoint), page, Call());
 
     private KvCall Call() => new(RequestTimeout, _stop);
 
-    private Task<(int Status, string Text)> GetAsync(string endpoint, string path) =>
-        _client.GetAsync(KvEndpoint.Parse(endpoint), path, Call());
+    private Task<(int Status, string Text)> GetAsync(string endpoint, Page page) =>
+        _client.GetAsync(KvEndpoint.Parse(endpoint), page, Call());
 }

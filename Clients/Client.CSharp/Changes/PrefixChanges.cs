@@ -1,5 +1,10 @@
 using System.Runtime.CompilerServices;
+using Kv.Client.Core.Calls;
+using Kv.Client.Core.Changes;
+using Kv.Client.Core.Keys;
 using Kv.Client.Core.Messages;
+using Kv.Client.Core.Tasks;
+using Kv.Client.Core.Text;
 
 namespace Kv.Client;
 
@@ -17,7 +22,7 @@ internal sealed class PrefixChanges(ClusterClient client, KvChangeOptions? optio
     public static async IAsyncEnumerable<KvChangeSet> ListAsync(
         ClusterClient client, string prefix, [EnumeratorCancellation] CancellationToken stop)
     {
-        var range = KeyBytes.PrefixRange(Ranges.Encode(prefix));
+        var range = KeyRanges.OfPrefix(Ranges.Encode(prefix));
         var list = new ChangeList(client, new() { Key = range.Key, RangeEnd = range.RangeEnd });
         while (await list.NextAsync(stop).ConfigureAwait(false) is { } changes)
         {
@@ -31,7 +36,7 @@ internal sealed class PrefixChanges(ClusterClient client, KvChangeOptions? optio
     public static async Task<long> DeleteAsync(ClusterClient client, string prefix, CancellationToken stop)
     {
         var (writer, call) = (new ChangeWriter(client, maySplit: true), new Call(stop) { Command = new() });
-        var intent = new RemoveIntent(KeyBytes.PrefixRange(Ranges.Key(prefix)));
+        var intent = new RemoveIntent(KeyRanges.OfPrefix(Ranges.Key(prefix)));
         var removal = await writer.PlanRemovalAsync(intent, call).ConfigureAwait(false);
         return (await writer.RemoveAsync(removal, call).ConfigureAwait(false)).Deleted;
     }
@@ -61,7 +66,7 @@ internal sealed class PrefixChanges(ClusterClient client, KvChangeOptions? optio
 
     public Task<IReadOnlyList<KvChange>> RestoreAsync(string prefix, long revision)
     {
-        var range = KeyBytes.PrefixRange(Folder(prefix));
+        var range = KeyRanges.OfPrefix(Folder(prefix));
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(revision);
         var secrets = options switch
         {
@@ -75,7 +80,7 @@ internal sealed class PrefixChanges(ClusterClient client, KvChangeOptions? optio
     }
 
     public Task<IReadOnlyList<KvChange>> UndoAsync(KvChangeSet change) =>
-        WriteAsync(new UndoIntent(change.Record.Revision, KeyBytes.PrefixRange(Ranges.Encode(change.Prefix)))
+        WriteAsync(new UndoIntent(change.Record.Revision, KeyRanges.OfPrefix(Ranges.Encode(change.Prefix)))
         {
             IsForced = options is { Force: true },
         });

@@ -1,4 +1,6 @@
 using Kv.Client.Core.Messages;
+using Kv.Client.Core.Secrets;
+using Kv.Client.Core.Text;
 
 namespace Kv.Client;
 

@@ -1,4 +1,9 @@
+using Kv.Client.Core.Calls;
+using Kv.Client.Core.Changes;
+using Kv.Client.Core.Host;
 using Kv.Client.Core.Messages;
+using Kv.Client.Core.Secrets;
+using Kv.Client.Core.Text;
 
 namespace Kv.Client;
 
@@ -93,7 +98,7 @@ public sealed class KvTransaction
     private static bool IsLargeChange(TxnRequest request) =>
         request is { Success: [_, ..], Failure: [] }
         && request.Success.All(one => one.Range is null)
-        && (Math.Max(request.Success.Length, request.Compare.Length) > ChangeCall.OperationsDefault
+        && (Math.Max(request.Success.Length, request.Compare.Length) > TxnRequest.OperationsDefault
             || request.CountWrittenBytes() > 1 << 20);
 
     private async Task<KvTransactionResult> RunAsync(ClusterClient client, CancellationToken stop)

@@ -2,6 +2,8 @@ using System.Diagnostics.CodeAnalysis;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
+using Kv.Client.Core.Secrets;
+using Kv.Client.Core.Text;
 
 namespace Kv.Client;
 

@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using System.Text;
 using Kv.Client.Core.Messages;
+using Kv.Client.Core.Text;
 
 namespace Kv.Client;
 

@@ -1,3 +1,4 @@
+using Kv.Client.Core.Leases;
 using Kv.Client.Transport;
 
 namespace Kv.Client;

@@ -1,3 +1,5 @@
+using Kv.Client.Core.Host;
+using Kv.Client.Core.Leases;
 using Kv.Client.Transport;
 
 namespace Kv.Client;

@@ -1,6 +1,8 @@
 using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
+using Kv.Client.Core.Leases;
+using Kv.Client.Core.Members;
 using Kv.Client.Transport;
 using Kv.Common.Protos;
 

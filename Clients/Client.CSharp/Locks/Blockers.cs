@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Kv.Client.Core.Locks;
 using Microsoft.Extensions.Logging;
 
 namespace Kv.Client;

@@ -1,3 +1,6 @@
+using Kv.Client.Core.Locks;
+using Kv.Client.Core.Text;
+
 namespace Kv.Client;
 
 /// <summary>A held lock, or the leadership of an election. Disposing it releases it.</summary>

@@ -1,3 +1,6 @@
+using Kv.Client.Core.Locks;
+using Kv.Client.Core.Text;
+
 namespace Kv.Client;
 
 /// <summary>A client that holds a lock or waits for it. Each client describes itself, and nothing verifies

@@ -1,3 +1,5 @@
+using Kv.Client.Core.Locks;
+
 namespace Kv.Client;
 
 /// <summary>What others see about a client that holds or waits for a lock. Each text is cut after 200

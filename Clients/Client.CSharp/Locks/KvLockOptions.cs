@@ -1,3 +1,6 @@
+using Kv.Client.Core.Host;
+using Kv.Client.Core.Locks;
+
 namespace Kv.Client;
 
 /// <summary>How a call acquires a lock.</summary>

@@ -1,3 +1,6 @@
+using Kv.Client.Core.Locks;
+using Kv.Client.Core.Text;
+
 namespace Kv.Client;
 
 /// <summary>The holders and waiters of a lock or election at one revision.</summary>

@@ -1,3 +1,6 @@
+using Kv.Client.Core.Locks;
+using Kv.Client.Core.Text;
+
 namespace Kv.Client;
 
 /// <summary>A lock that is held under an owner's name. Nothing renews or watches it: it lasts until its time

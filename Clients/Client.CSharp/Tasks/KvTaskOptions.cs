@@ -1,3 +1,7 @@
+using Kv.Client.Core.Keys;
+using Kv.Client.Core.Locks;
+using Kv.Client.Core.Tasks;
+
 namespace Kv.Client;
 
 /// <summary>When a scheduled task runs.</summary>

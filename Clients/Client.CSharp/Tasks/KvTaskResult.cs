@@ -1,3 +1,5 @@
+using Kv.Client.Core.Tasks;
+
 namespace Kv.Client;
 
 /// <summary>What a call of a scheduled task has done.</summary>

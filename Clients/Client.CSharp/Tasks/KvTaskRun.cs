@@ -1,3 +1,5 @@
+using Kv.Client.Core.Host;
+
 namespace Kv.Client;
 
 /// <summary>The run of a scheduled task that this process carries out.</summary>

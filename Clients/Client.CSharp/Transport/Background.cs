@@ -1,3 +1,5 @@
+using Kv.Client.Core.Host;
+
 namespace Kv.Client.Transport;
 
 internal static class Background

@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.Text;
 using Google.Protobuf;
 using Grpc.Core;
+using Kv.Client.Core.Calls;
 
 namespace Kv.Client.Transport;
 

@@ -1,4 +1,6 @@
 using System.Security.Cryptography.X509Certificates;
+using Kv.Client.Core.Logins;
+using Kv.Client.Core.Members;
 using Microsoft.Extensions.Logging;
 
 namespace Kv.Client.Transport;

@@ -1,6 +1,11 @@
 using Google.Protobuf;
 using Grpc.Core;
+using Kv.Client.Core.Calls;
+using Kv.Client.Core.Host;
+using Kv.Client.Core.Logins;
+using Kv.Client.Core.Members;
 using Microsoft.Extensions.Logging.Abstractions;
+using RequestSubject = Kv.Client.Core.Messages.RequestSubject;
 
 namespace Kv.Client.Transport;
 

@@ -1,9 +1,13 @@
+using Kv.Client.Core.Host;
+using Kv.Client.Core.Leases;
+using Kv.Client.Core.Locks;
 using Microsoft.Extensions.Logging;
 
 namespace Kv.Client.Transport;
 
 /// <summary>Passes the core's events to the log, the telemetry and the guard of the leases.</summary>
-internal sealed partial class ConnectionLog(Connection connection, ILogger logger) : ClientObserver
+internal sealed partial class ConnectionLog(Connection connection, ILogger logger)
+    : ClientObserver, ILeaseObserver, ILockObserver
 {
     public override Task<T> TraceAsync<T>(string operation, bool isBackground, Func<Task<T>> call) =>
         connection.Telemetry?.CallAsync(operation, isBackground, connection, call) ?? call();
@@ -16,15 +20,15 @@ internal sealed partial class ConnectionLog(Connection connection, ILogger logge
         LogMemberFailed(endpoint, reason);
     }
 
-    public override void ProbeDelayed(Member member)
+    public override void ProbeDelayed(IMemberLink link)
     {
-        if (member.Link is MemberChannel { IsDialing: true } channel)
+        if (link is MemberChannel { IsDialing: true } channel)
         {
             connection.Settings.OnSlowDial?.Invoke(channel.Endpoint);
         }
     }
 
-    public override void LeaseStarted(LeaseKeeper lease) => connection.Guard.Add(lease);
+    public void LeaseStarted(LeaseKeeper lease) => connection.Guard.Add(lease);
 
     public override void LeaseLost(long lease, string reason)
     {
@@ -37,10 +41,10 @@ internal sealed partial class ConnectionLog(Connection connection, ILogger logge
 
     public override void KeysReloading(Failure cause) => LogViewReloading(cause.Message);
 
-    public override void LockWaiting(LockWait wait, LockState? queue) =>
+    public void LockWaiting(LockWait wait, LockState? queue) =>
         connection.Blockers.NoteWait(wait, queue);
 
-    public override void ElectionBlocked(LockState queue) => connection.Blockers.NoteQuery(queue);
+    public void ElectionBlocked(LockState queue) => connection.Blockers.NoteQuery(queue);
 
     [LoggerMessage(3, LogLevel.Warning, "Cannot renew lease {Lease:x}; retrying: {Reason}")]
     public override partial void RenewalFailed(long lease, string reason);

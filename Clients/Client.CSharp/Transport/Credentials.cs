@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Grpc.Core;
+using Kv.Client.Core.Host;
 using Kv.Common.Net;
 using Kv.Common.Protos;
 

@@ -1,3 +1,5 @@
+using Kv.Client.Core.Members;
+
 namespace Kv.Client.Transport;
 
 /// <summary>The address of a member, as given by the user.</summary>

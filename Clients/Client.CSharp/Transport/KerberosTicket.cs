@@ -1,5 +1,7 @@
 using System.Net;
 using System.Net.Security;
+using Kv.Client.Core.Host;
+using Kv.Client.Core.Logins;
 using Kv.Common.Net;
 
 namespace Kv.Client.Transport;

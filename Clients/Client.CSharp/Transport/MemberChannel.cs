@@ -1,5 +1,7 @@
 using Grpc.Core;
 using Grpc.Net.Client;
+using Kv.Client.Core.Host;
+using Kv.Client.Core.Members;
 using Kv.Client.Core.Messages;
 using Kv.Common.Protos.Health;
 using Proto = Kv.Common.Protos;
@@ -65,7 +67,7 @@ internal sealed class MemberChannel : IMemberLink
         where TRequest : class
         where TResponse : class => Invoker.AsyncUnaryCall(method, null, options, request).ResponseAsync;
 
-    public async Task<T> CallAsync<T>(IRequest<T> request, Attempt attempt)
+    public async Task<T> CallAsync<T>(ApiRequest<T> request, Attempt attempt)
         where T : Response
     {
         if (request is IConfidential)
@@ -205,7 +207,8 @@ internal sealed class MemberChannel : IMemberLink
         return new(metadata, deadline, attempt.Stop);
     }
 
-    private Task<Response> SendAsync(object request, CallOptions options)
+    private Task<Response> SendAsync<T>(ApiRequest<T> request, CallOptions options)
+        where T : Response
     {
         return request switch
         {
@@ -243,7 +246,6 @@ internal sealed class MemberChannel : IMemberLink
                 Send(Rpc.AuthStatus, new(), status => new() { Header = status.Header.ToCore() }),
             MemberListRequest list =>
                 Send(Rpc.MemberList, new() { Linearizable = list.Linearizable }, Wire.ToCore),
-            _ => throw new ArgumentOutOfRangeException(nameof(request)),
         };
 
         async Task<Response> Send<TRequest, TResponse>(

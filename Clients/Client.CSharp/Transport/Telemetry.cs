@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Diagnostics.Metrics;
+using Kv.Client.Core.Locks;
 
 namespace Kv.Client.Transport;
 

@@ -1,4 +1,5 @@
 using Grpc.Core;
+using Kv.Client.Core.Host;
 using Kv.Client.Core.Messages;
 using Proto = Kv.Common.Protos;
 

@@ -1,5 +1,7 @@
 using System.Runtime.InteropServices;
 using Google.Protobuf;
+using Kv.Client.Core.Host;
+using Kv.Client.Core.Locks;
 using Kv.Client.Core.Messages;
 using Proto = Kv.Common.Protos;
 

@@ -1,4 +1,7 @@
+using Kv.Client.Core.Calls;
+using Kv.Client.Core.Host;
 using Kv.Client.Core.Messages;
+using Kv.Client.Core.Watches;
 
 namespace Kv.Client;
 

@@ -1,4 +1,8 @@
-namespace Kv.Client.Core;
+using Kv.Client.Core.Host;
+using Kv.Client.Core.Members;
+using Kv.Client.Core.Messages;
+
+namespace Kv.Client.Core.Calls;
 
 /// <summary>The caller's part of a call.</summary>
 internal readonly record struct Call(CancellationToken Stop)
@@ -61,4 +65,8 @@ internal readonly record struct CallPolicy(bool IsRepeatable)
 
     /// <inheritdoc cref="Failure.Request"/>
     public object? Request { get; init; }
+
+    public static CallPolicy Of<T>(ApiRequest<T> request)
+        where T : Response =>
+        new(request.Route.IsRepeatable) { Bytes = (request as IWrite)?.CountWrittenBytes() ?? 0 };
 }

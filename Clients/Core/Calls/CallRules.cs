@@ -1,4 +1,7 @@
-namespace Kv.Client.Core;
+using Kv.Client.Core.Host;
+using Kv.Client.Core.Members;
+
+namespace Kv.Client.Core.Calls;
 
 /// <summary>What does not change during a call.</summary>
 /// <param name="IsRepeatable">Whether running the call twice is harmless.</param>
@@ -59,9 +62,6 @@ internal static class CallRules
     /// <summary>A new token is also refused if users or roles change right after the login.</summary>
     public const int LoginsMax = 3;
 
-    /// <summary>A load balancer may lead the next connection to the right cluster.</summary>
-    public const int MismatchesPerLink = 5;
-
     public static (CallState State, CallStep Step) AfterAttempt(
         CallState state, CallFacts call, AttemptOutcome outcome)
     {
@@ -76,7 +76,7 @@ internal static class CallRules
         {
             // Members that ignore the cluster's id pass the probes, so the search cannot rule them out.
             state = state with { Mismatches = state.Mismatches + 1 };
-            var isHopeless = state.Mismatches >= call.Links * MismatchesPerLink;
+            var isHopeless = state.Mismatches >= call.Links * MemberSearch.MismatchesPerLink;
             return (state, isHopeless ? CallStep.ReportWrongCluster : CallStep.RepeatAtOtherMember);
         }
 

@@ -1,6 +1,8 @@
+using Kv.Client.Core.Host;
+using Kv.Client.Core.Members;
 using Kv.Client.Core.Messages;
 
-namespace Kv.Client.Core;
+namespace Kv.Client.Core.Calls;
 
 /// <summary>Makes the attempts of one call, and carries out the steps of <see cref="CallRules"/>.</summary>
 internal sealed class CallRun(ClusterClient client, CallPolicy policy, Call call)

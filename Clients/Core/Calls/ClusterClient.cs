@@ -1,35 +1,14 @@
+using Kv.Client.Core.Host;
+using Kv.Client.Core.Members;
 using Kv.Client.Core.Messages;
 
-namespace Kv.Client.Core;
+namespace Kv.Client.Core.Calls;
 
 /// <summary>The core of one client: its members, its cluster and its calls. Watches, leases and locks build
 /// on it.</summary>
-internal sealed class ClusterClient : IDisposable
+internal sealed class ClusterClient(CoreOptions options) : ClientContext(options)
 {
     private const int ReadsMax = 5;
-
-    /// <summary>The pause of a lease, lock or watch after a failure.</summary>
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
-
-    private readonly CancellationTokenSource _closed = new();
-
-    public ClusterClient(CoreOptions options)
-    {
-        Options = options;
-        Members = new MemberPool(this);
-    }
-
-    public CoreOptions Options { get; }
-
-    public MemberPool Members { get; }
-
-    public IRuntime Runtime => Options.Runtime;
-
-    public ClusterTracker Cluster => Options.Cluster;
-
-    public CancellationToken Closed => _closed.Token;
-
-    public bool IsClosed => _closed.IsCancellationRequested;
 
     /// <summary>Makes attempts until one succeeds.</summary>
     /// <param name="send">Calls the member, and throws an <see cref="AttemptException"/> if that
@@ -43,18 +22,14 @@ internal sealed class ClusterClient : IDisposable
         Options.Observer.TraceAsync(operation, call.IsBackground, () => RunAsync(send, policy, call));
 
     /// <summary>Sends a request. A write is applied at most once.</summary>
-    public Task<T> SendAsync<T>(IRequest<T> request, Call call)
-        where T : Response
-    {
-        var bytes = (request as IWrite)?.CountWrittenBytes();
-        return SendAsync(request, new CallPolicy(IsRepeatable: bytes is null) { Bytes = bytes ?? 0 }, call);
-    }
+    public Task<T> SendAsync<T>(ApiRequest<T> request, Call call)
+        where T : Response => SendAsync(request, CallPolicy.Of(request), call);
 
-    public Task<T> SendAsync<T>(IRequest<T> request, CallPolicy policy, Call call)
+    public Task<T> SendAsync<T>(ApiRequest<T> request, CallPolicy policy, Call call)
         where T : Response
     {
         var sending = TraceAsync(
-            request.Operation,
+            request.Route.Name,
             (member, attempt) => member.Link.CallAsync(request, attempt),
             policy with { Request = request },
             call);
@@ -100,8 +75,6 @@ internal sealed class ClusterClient : IDisposable
             }
         }
     }
-
-    public Task PauseAsync(CancellationToken stop) => Runtime.SleepAsync(Pause, stop);
 
     /// <summary>Learns from the response of the chosen member which cluster the client uses.</summary>
     public Task ObserveAsync(Member member, Response response, Call call)
@@ -156,6 +129,10 @@ internal sealed class ClusterClient : IDisposable
 
     public Exception Fail(FailureKind kind, RpcCode code, string message) => Fail(new(kind, code, message));
 
+    /// <param name="current">The first key that has changed, if it exists.</param>
+    public Exception Conflict(string message, KeyValue? current) =>
+        Fail(new(FailureKind.Conflict, RpcCode.FailedPrecondition, message) { Request = current });
+
     /// <summary>Returns the error for a caller whose time ran out before any attempt had failed.</summary>
     public Exception Unavailable()
     {
@@ -173,12 +150,6 @@ internal sealed class ClusterClient : IDisposable
         {
             throw Fail(FailureKind.Closed, RpcCode.Unavailable, "the connection was closed");
         }
-    }
-
-    public void Dispose()
-    {
-        _closed.Cancel();
-        Members.Dispose();
     }
 
     private async Task RefreshMembersAsync(Member member, Call call) =>

@@ -1,7 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
 
-namespace Kv.Client.Core;
+namespace Kv.Client.Core.Calls;
 
 /// <summary>A snapshot ends with the SHA-256 hash of all previous bytes, which detects a truncated or damaged
 /// file.</summary>

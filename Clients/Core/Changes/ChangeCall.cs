@@ -1,16 +1,16 @@
+using Kv.Client.Core.Calls;
+using Kv.Client.Core.Host;
+using Kv.Client.Core.Members;
 using Kv.Client.Core.Messages;
 
-namespace Kv.Client.Core;
+namespace Kv.Client.Core.Changes;
 
 /// <summary>Sends the atomic changes of one command. With an id, a change can be repeated until its outcome
 /// is known. A cluster with members of etcd or of the previous release gets an ordinary transaction
 /// instead.</summary>
 internal sealed class ChangeCall(ClusterClient client)
 {
-    /// <summary>What a transaction of etcd takes by default.</summary>
-    public const int OperationsDefault = 128;
-
-    /// <summary>What fits into such a transaction next to the conditions of the caller's locks.</summary>
+    /// <summary>What fits into a transaction of etcd next to the conditions of the caller's locks.</summary>
     public const int SmallOperationsMax = 120;
 
     /// <summary>The time limit grows with the size of a change, as needed for a link of this speed.</summary>
@@ -20,12 +20,6 @@ internal sealed class ChangeCall(ClusterClient client)
     private const int OperationBytes = 100;
 
     private bool _lacksService;
-
-    /// <summary>Whether an error says that the cluster lacks the service. etcd's gateway reports an unknown
-    /// path.</summary>
-    public static bool IsUnsupported(Exception problem) =>
-        problem.IsRefusal(RpcCode.Unimplemented) || problem.IsRefusal(RpcCode.NotFound)
-        || problem is AttemptException { Code: RpcCode.Unimplemented or RpcCode.NotFound };
 
     /// <summary>Returns a response that has results only if a condition has failed.</summary>
     public async Task<TxnResponse> SendAsync(ApplyRequest request, Call call) =>
@@ -55,7 +49,7 @@ internal sealed class ChangeCall(ClusterClient client)
             Request = request.Txn,
         };
         var attempts = 0;
-        var sending = client.TraceAsync(request.Operation, AttemptAsync, policy, call);
+        var sending = client.TraceAsync(request.Route.Name, AttemptAsync, policy, call);
         var response = await (call.Command?.ObserveAsync(request, sending) ?? sending).ConfigureAwait(false);
         if (attempts > 1 && !response.Succeeded && !request.CheckOnly && MayHoldAgain(request))
         {
@@ -91,7 +85,7 @@ internal sealed class ChangeCall(ClusterClient client)
             return (await client.SendAsync(new ApplyRequest { CheckOnly = true }, call).ConfigureAwait(false))
                 .Header;
         }
-        catch (Exception problem) when (IsUnsupported(problem))
+        catch (Exception problem) when (problem.IsUnsupported())
         {
             _lacksService = true;
             return null;

@@ -1,6 +1,11 @@
+using Kv.Client.Core.Calls;
+using Kv.Client.Core.Host;
+using Kv.Client.Core.Keys;
 using Kv.Client.Core.Messages;
+using Kv.Client.Core.Text;
+using Kv.Client.Core.Watches;
 
-namespace Kv.Client.Core;
+namespace Kv.Client.Core.Changes;
 
 /// <summary>Lists the changes of a key or a range, newest first. The revisions of one command are one
 /// change.</summary>
@@ -239,7 +244,7 @@ internal sealed class ChangeList(ClusterClient client, ChangeListRequest request
         {
             return await client.SendAsync(read, call).ConfigureAwait(false);
         }
-        catch (Exception problem) when (ChangeCall.IsUnsupported(problem))
+        catch (Exception problem) when (problem.IsUnsupported())
         {
             const string Message = "the member does not list changes: that needs Kv 0.7.0 or later";
             throw client.Fail(FailureKind.Unsupported, RpcCode.Unimplemented, Message);

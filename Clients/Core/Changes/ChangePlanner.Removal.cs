@@ -1,9 +1,12 @@
 // Plans the removal of many keys. One operation deletes a range of any size, but would also delete Kv's own
 // keys in it. So the plan consists of the ranges between those keys.
 
+using Kv.Client.Core.Host;
+using Kv.Client.Core.Keys;
 using Kv.Client.Core.Messages;
+using Kv.Client.Core.Text;
 
-namespace Kv.Client.Core;
+namespace Kv.Client.Core.Changes;
 
 internal sealed partial class ChangePlanner
 {

@@ -1,9 +1,12 @@
 // Plans the return of keys to an earlier state. An expiring key exists only while a program renews its
 // lease, so the earlier state of a key whose lease has ended is that the key is absent.
 
+using Kv.Client.Core.Host;
+using Kv.Client.Core.Keys;
 using Kv.Client.Core.Messages;
+using Kv.Client.Core.Text;
 
-namespace Kv.Client.Core;
+namespace Kv.Client.Core.Changes;
 
 internal sealed partial class ChangePlanner
 {
@@ -39,7 +42,7 @@ internal sealed partial class ChangePlanner
             {
                 var message = $"The key '{NameOf(expired.After!)}' cannot be restored, because its lease has "
                     + "ended. Write or remove that key yourself, or choose another time.";
-                throw ChangeWriter.Conflict(client, message, expired.Before);
+                throw client.Conflict(message, expired.Before);
             }
         }
 

@@ -1,8 +1,12 @@
 // Plans a copy or a move of keys, with their values and leases.
 
+using Kv.Client.Core.Host;
+using Kv.Client.Core.Keys;
+using Kv.Client.Core.Locks;
 using Kv.Client.Core.Messages;
+using Kv.Client.Core.Text;
 
-namespace Kv.Client.Core;
+namespace Kv.Client.Core.Changes;
 
 internal sealed partial class ChangePlanner
 {
@@ -14,7 +18,7 @@ internal sealed partial class ChangePlanner
         HashSet<string> names = [.. named.Select(one => KvText.Decode(one.From))];
         var sources = await ComparedKeys.ReadAsync(
             reader,
-            [.. folders.Select(one => KeyBytes.PrefixRange(one.From))],
+            [.. folders.Select(one => KeyRanges.OfPrefix(one.From))],
             [.. named.Select(one => new RangeRequest { Key = one.From })],
             IsSource).ConfigureAwait(false);
 
@@ -62,7 +66,7 @@ internal sealed partial class ChangePlanner
     private List<Pair> PairFolder(Renaming renaming, ComparedKeys sources, TransferIntent transfer)
     {
         var (from, to, _) = renaming;
-        var rows = sources.RowsIn(KeyBytes.PrefixRange(from))
+        var rows = sources.RowsIn(KeyRanges.OfPrefix(from))
             .Where(row => renaming.Filter?.Invoke(row.Key) != false).ToList();
         if (rows.Count == 0)
         {
@@ -76,7 +80,7 @@ internal sealed partial class ChangePlanner
         {
             var message = $"The destination is inside the source, and already has the key '{NameOf(inner)}'. "
                 + "An interrupted command may have written it, so name the remaining keys one by one.";
-            throw ChangeWriter.Conflict(client, message, inner);
+            throw client.Conflict(message, inner);
         }
 
         // The new name of one key may be the name of another, which must be written first if the change is
@@ -127,7 +131,7 @@ internal sealed partial class ChangePlanner
         {
             var message =
                 $"The keys '{other.OldName}' and '{pair.OldName}' would both become '{pair.NewName}'.";
-            throw ChangeWriter.Conflict(client, message, null);
+            throw client.Conflict(message, null);
         }
     }
 

@@ -1,9 +1,12 @@
 // Plans the undo of commands. Each key must have the value that the command left, whichever revision wrote
 // that value. So commands can be undone one after the other, newest first.
 
+using Kv.Client.Core.Host;
+using Kv.Client.Core.Keys;
 using Kv.Client.Core.Messages;
+using Kv.Client.Core.Text;
 
-namespace Kv.Client.Core;
+namespace Kv.Client.Core.Changes;
 
 internal sealed partial class ChangePlanner
 {
@@ -44,7 +47,7 @@ internal sealed partial class ChangePlanner
         {
             var message = $"Revision {command.Revision} has changed only keys with a lease, or Kv's own keys. "
                 + "Select an earlier change, or restore the folder to an earlier time.";
-            throw ChangeWriter.Conflict(client, message, null);
+            throw client.Conflict(message, null);
         }
 
         if (!isForced && FindSurprise(command, parts[0], differences) is { } surprise)

@@ -1,6 +1,12 @@
+using Kv.Client.Core.Calls;
+using Kv.Client.Core.Host;
+using Kv.Client.Core.Keys;
+using Kv.Client.Core.Locks;
 using Kv.Client.Core.Messages;
+using Kv.Client.Core.Secrets;
+using Kv.Client.Core.Text;
 
-namespace Kv.Client.Core;
+namespace Kv.Client.Core.Changes;
 
 /// <summary>Turns the intent of a command into its change, for all clients. A plan covers everything that
 /// was asked for, or fails. It removes keys only if the intent says so, leaves out Kv's own keys, gives no
@@ -43,7 +49,7 @@ internal sealed partial class ChangePlanner(ClusterClient client, Call call, lon
     {
         var (wanted, shape) = (WithoutOwnKeys(sync.Rows), sync.Shape);
         HashSet<string> names = [.. wanted.Select(NameOf)];
-        RangeRequest[] folders = sync.Folder is null ? [] : [KeyBytes.PrefixRange(sync.Folder)];
+        RangeRequest[] folders = sync.Folder is null ? [] : [KeyRanges.OfPrefix(sync.Folder)];
         var named = wanted.Select(Named).Concat(shape?.ReplacedRanges() ?? [])
             .Where(range => sync.Folder is null || !KeyBytes.Begins(range.Key, sync.Folder));
         var compared = await ComparedKeys.ReadAsync(_reader, folders, [.. named], IsCompared)

@@ -1,8 +1,10 @@
 // Removes many keys: by their ranges if possible, and otherwise by their names.
 
+using Kv.Client.Core.Calls;
+using Kv.Client.Core.Host;
 using Kv.Client.Core.Messages;
 
-namespace Kv.Client.Core;
+namespace Kv.Client.Core.Changes;
 
 internal sealed partial class ChangeWriter
 {

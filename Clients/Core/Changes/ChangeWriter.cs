@@ -1,6 +1,10 @@
+using Kv.Client.Core.Calls;
+using Kv.Client.Core.Host;
+using Kv.Client.Core.Keys;
 using Kv.Client.Core.Messages;
+using Kv.Client.Core.Text;
 
-namespace Kv.Client.Core;
+namespace Kv.Client.Core.Changes;
 
 /// <summary>Adds the conditions of the caller's locks to a transaction, and sends it.</summary>
 internal delegate Task<TxnResponse> WriteGuard(TxnRequest request, Func<TxnRequest, Task<TxnResponse>> send);
@@ -54,11 +58,8 @@ internal sealed partial class ChangeWriter(ClusterClient client, bool maySplit)
             1 => $"The key {names} has",
             _ => $"The keys {names}{rest} have",
         };
-        return Conflict(client, $"{subject} changed in the meantime.", current);
+        return client.Conflict($"{subject} changed in the meantime.", current);
     }
-
-    public static Exception Conflict(ClusterClient client, string message, KeyValue? current) =>
-        client.Fail(new(FailureKind.Conflict, RpcCode.FailedPrecondition, message) { Request = current });
 
     /// <summary>Fails, and names the keys, unless each key has the same revision in both states.</summary>
     public static void RequireSameRevisions(ClusterClient client, IEnumerable<Difference> states)

@@ -1,6 +1,9 @@
+using Kv.Client.Core.Calls;
+using Kv.Client.Core.Keys;
 using Kv.Client.Core.Messages;
+using Kv.Client.Core.Text;
 
-namespace Kv.Client.Core;
+namespace Kv.Client.Core.Changes;
 
 /// <summary>The keys on which a plan depends. Its change is written only if they are unchanged.</summary>
 /// <param name="Folders">The ranges that were read in pages.</param>

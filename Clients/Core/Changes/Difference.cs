@@ -1,6 +1,7 @@
 using Kv.Client.Core.Messages;
+using Kv.Client.Core.Text;
 
-namespace Kv.Client.Core;
+namespace Kv.Client.Core.Changes;
 
 /// <summary>Two states of one key, with null for a key that does not exist.</summary>
 internal readonly record struct Difference(KeyValue? Before, KeyValue? After)

@@ -1,8 +1,9 @@
 // What a command asks the planner for. The rows of an intent are sorted by key.
 
 using Kv.Client.Core.Messages;
+using Kv.Client.Core.Secrets;
 
-namespace Kv.Client.Core;
+namespace Kv.Client.Core.Changes;
 
 internal abstract record Intent;
 

@@ -1,6 +1,8 @@
+using Kv.Client.Core.Calls;
 using Kv.Client.Core.Messages;
+using Kv.Client.Core.Text;
 
-namespace Kv.Client.Core;
+namespace Kv.Client.Core.Changes;
 
 /// <summary>Differences to write together. The cluster applies them only if each key is still in its first
 /// state.</summary>

@@ -1,6 +1,7 @@
 using Kv.Client.Core.Messages;
+using Kv.Client.Core.Text;
 
-namespace Kv.Client.Core;
+namespace Kv.Client.Core.Changes;
 
 /// <summary>The keys and ranges that one command removes.</summary>
 internal sealed class KeyRemoval(RemoveIntent intent)

@@ -1,8 +1,11 @@
 using System.Globalization;
 using System.Security.Cryptography;
+using Kv.Client.Core.Calls;
+using Kv.Client.Core.Keys;
 using Kv.Client.Core.Messages;
+using Kv.Client.Core.Text;
 
-namespace Kv.Client.Core;
+namespace Kv.Client.Core.Changes;
 
 /// <summary>The contents of a plan's file: reviewed differences, and the keys that they were computed
 /// for.</summary>
@@ -82,14 +85,14 @@ internal sealed class SavedPlan
         var outside = keys.Where(key => !KeyBytes.Begins(key, Prefix));
         var compared = await ComparedKeys.ReadAsync(
             reader,
-            [KeyBytes.PrefixRange(Prefix)],
+            [KeyRanges.OfPrefix(Prefix)],
             [.. outside.Select(key => new RangeRequest { Key = key })],
             IsCompared).ConfigureAwait(false);
         if (client.Cluster.Id != ClusterId)
         {
             var message =
                 $"The plan is for cluster {ClusterId:x}, but this is cluster {client.Cluster.Id:x}.";
-            throw ChangeWriter.Conflict(client, message, null);
+            throw client.Conflict(message, null);
         }
 
         List<Difference> planned =
@@ -108,7 +111,7 @@ internal sealed class SavedPlan
         ChangeWriter.RequireSameRevisions(client, changed);
         if (!HashOf(compared.Included.Select(row => row.Value)).SequenceEqual(ValuesHash))
         {
-            throw ChangeWriter.Conflict(client, "The plan is for another cluster with the same id.", null);
+            throw client.Conflict("The plan is for another cluster with the same id.", null);
         }
 
         var added = planned.Where(one => one.Before is null).Select(one => one.Key);

@@ -1,6 +1,8 @@
+using Kv.Client.Core.Calls;
+using Kv.Client.Core.Host;
 using Kv.Client.Core.Messages;
 
-namespace Kv.Client.Core;
+namespace Kv.Client.Core.Changes;
 
 /// <summary>Watchers get a revision as one message, and gRPC clients accept 4 MiB by default. So the cluster
 /// refuses a change with larger events, unless the caller allows it.</summary>

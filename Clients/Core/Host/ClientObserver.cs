@@ -1,4 +1,4 @@
-namespace Kv.Client.Core;
+namespace Kv.Client.Core.Host;
 
 /// <summary>Receives the events of the core on any thread, for logs and traces. No event contains a value or
 /// a credential.</summary>
@@ -21,13 +21,11 @@ internal class ClientObserver
     public virtual void LoginRepeated(string endpoint, string reason) { }
 
     /// <summary>A member has neither responded nor failed while a call waits.</summary>
-    public virtual void ProbeDelayed(Member member) { }
+    public virtual void ProbeDelayed(IMemberLink link) { }
 
     public virtual void SearchRepeated(string reason) { }
 
     public virtual void ClusterReplaced(ulong replaced, ulong successor) { }
-
-    public virtual void LeaseStarted(LeaseKeeper lease) { }
 
     public virtual void RenewalFailed(long lease, string reason) { }
 
@@ -55,10 +53,4 @@ internal class ClientObserver
     public virtual void LockDelayed(string reason) { }
 
     public virtual void QueueMoved() { }
-
-    /// <param name="queue">The keys ahead of the waiter; null when the wait has ended.</param>
-    public virtual void LockWaiting(LockWait wait, LockState? queue) { }
-
-    /// <summary>The first key of an election is not a claim.</summary>
-    public virtual void ElectionBlocked(LockState queue) { }
 }

@@ -1,6 +1,6 @@
 using Kv.Client.Core.Messages;
 
-namespace Kv.Client.Core;
+namespace Kv.Client.Core.Host;
 
 /// <summary>The transport to one member. Each method makes one attempt, and throws an
 /// <see cref="AttemptException"/> if that fails.</summary>
@@ -9,7 +9,7 @@ internal interface IMemberLink : IDisposable
     /// <summary>The time since the last bytes arrived.</summary>
     TimeSpan Silence { get; }
 
-    Task<T> CallAsync<T>(IRequest<T> request, Attempt attempt)
+    Task<T> CallAsync<T>(ApiRequest<T> request, Attempt attempt)
         where T : Response;
 
     /// <summary>Starts a stream with one watch, which ends when the attempt's token is canceled.</summary>
@@ -33,7 +33,7 @@ internal interface IWatchCall : IDisposable
     /// <exception cref="AttemptException">The stream has ended.</exception>
     Task<WatchResponse> ReadAsync();
 
-    /// <summary>Does nothing unless <see cref="CoreOptions.IsMultiplexed"/> is set.</summary>
+    /// <summary>Does nothing unless the link is multiplexed.</summary>
     void RequestProgress();
 }
 

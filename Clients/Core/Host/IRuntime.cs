@@ -1,4 +1,4 @@
-namespace Kv.Client.Core;
+namespace Kv.Client.Core.Host;
 
 /// <summary>The core's only access to time, randomness and threads.</summary>
 internal interface IRuntime

@@ -1,4 +1,4 @@
-namespace Kv.Client.Core;
+namespace Kv.Client.Core.Host;
 
 internal static class Durations
 {

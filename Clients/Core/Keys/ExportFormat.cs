@@ -5,9 +5,10 @@
 // without secrets refuses the file instead of storing a plain value.
 
 using System.Text;
+using Kv.Client.Core.Text;
 using Fields = System.Collections.Generic.Dictionary<string, object?>;
 
-namespace Kv.Client.Core;
+namespace Kv.Client.Core.Keys;
 
 /// <param name="SecretType">Null for a plain value.</param>
 internal sealed record ExportRow(byte[] Key, byte[] Value, string? SecretType);

@@ -1,6 +1,9 @@
+using Kv.Client.Core.Calls;
+using Kv.Client.Core.Host;
 using Kv.Client.Core.Messages;
+using Kv.Client.Core.Text;
 
-namespace Kv.Client.Core;
+namespace Kv.Client.Core.Keys;
 
 /// <summary>Reads ranges and scattered keys, all at the revision of its first read. The cost depends on the
 /// keys that were asked for, and not on those between them.</summary>
@@ -10,7 +13,7 @@ internal sealed class KeyReader(ClusterClient client, Call call, long revision =
     /// <summary>One range is cheaper than single keys unless it has this many times as many.</summary>
     private const int WasteMax = 4;
 
-    private int _rangesMax = ChangeCall.OperationsDefault;
+    private int _rangesMax = TxnRequest.OperationsDefault;
 
     /// <summary>0 before the first read.</summary>
     public long Revision { get; private set; } = revision;

@@ -4,7 +4,7 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 
-namespace Kv.Client.Core;
+namespace Kv.Client.Core.Keys;
 
 internal static class ListNames
 {

@@ -1,6 +1,8 @@
+using Kv.Client.Core.Calls;
+using Kv.Client.Core.Host;
 using Kv.Client.Core.Messages;
 
-namespace Kv.Client.Core;
+namespace Kv.Client.Core.Keys;
 
 /// <summary>Reads a range in pages, all at one revision, so that the caller receives keys early and memory
 /// stays bounded. The protocol limits only the number of keys, so each page is sized by the previous one. A

@@ -1,6 +1,6 @@
 using System.Text;
 
-namespace Kv.Client.Core;
+namespace Kv.Client.Core.Keys;
 
 internal enum SelectionForm
 {

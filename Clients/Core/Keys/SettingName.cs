@@ -1,4 +1,4 @@
-namespace Kv.Client.Core;
+namespace Kv.Client.Core.Keys;
 
 /// <summary>.NET's configuration takes several spellings for one setting, so the order of two layers would
 /// not decide between them.</summary>

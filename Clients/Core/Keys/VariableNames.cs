@@ -1,4 +1,4 @@
-namespace Kv.Client.Core;
+namespace Kv.Client.Core.Keys;
 
 /// <summary>Names the environment variables for the keys of one folder, for kvctl and for .env
 /// files.</summary>

@@ -1,7 +1,9 @@
 using System.Security.Cryptography;
+using Kv.Client.Core.Calls;
+using Kv.Client.Core.Host;
 using Kv.Client.Core.Messages;
 
-namespace Kv.Client.Core;
+namespace Kv.Client.Core.Leases;
 
 /// <summary>The lease of a key that expires after a fixed time. Its id ends in a checksum of the key and
 /// the time, so every client recognizes it, and renews no lease that has another purpose.</summary>

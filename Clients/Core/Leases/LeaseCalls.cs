@@ -1,6 +1,9 @@
+using Kv.Client.Core.Calls;
+using Kv.Client.Core.Host;
+using Kv.Client.Core.Members;
 using Kv.Client.Core.Messages;
 
-namespace Kv.Client.Core;
+namespace Kv.Client.Core.Leases;
 
 /// <summary>A grant or renewal, and when its successful attempt was sent. The time to live began no
 /// earlier.</summary>
@@ -54,11 +57,11 @@ internal static class LeaseCalls
     }
 
     private static Task<Renewal> SendTimedAsync(
-        this ClusterClient client, Func<IRequest<LeaseResponse>> create, CallPolicy policy, Call call)
+        this ClusterClient client, Func<ApiRequest<LeaseResponse>> create, CallPolicy policy, Call call)
     {
         var sample = create();
         return client.TraceAsync(
-            sample.Operation, SendAsync, policy with { NeedsLeader = true, Request = sample }, call);
+            sample.Route.Name, SendAsync, policy with { NeedsLeader = true, Request = sample }, call);
 
         async Task<Renewal> SendAsync(Member member, Attempt attempt)
         {

@@ -1,7 +1,9 @@
 using System.Diagnostics.CodeAnalysis;
+using Kv.Client.Core.Calls;
+using Kv.Client.Core.Host;
 using Kv.Client.Core.Messages;
 
-namespace Kv.Client.Core;
+namespace Kv.Client.Core.Leases;
 
 /// <summary>Renews a lease, reports its loss, and revokes it at the end. A loss is final.</summary>
 [SuppressMessage("Design", "CA1001", Justification = "Callers use the token after the lease has ended.")]
@@ -35,7 +37,7 @@ internal sealed class LeaseKeeper
     public ClientObserver Observer { get; }
 
     /// <summary>The lock whose key must exist for the lease to count as held.</summary>
-    public Claim? Held { get; set; }
+    public IHeldKey? Held { get; set; }
 
     /// <summary>Canceled soon after the end, on another thread.</summary>
     public CancellationToken Ended => _ended.Token;
@@ -83,7 +85,7 @@ internal sealed class LeaseKeeper
         var grant = await client.GrantAsync(seconds, call, () => id, isRepeatable: id == 0)
             .ConfigureAwait(false);
         var keeper = new LeaseKeeper(client, grant, client.ObserverOf(call));
-        keeper.Observer.LeaseStarted(keeper);
+        (keeper.Observer as ILeaseObserver)?.LeaseStarted(keeper);
         _ = client.Runtime.Run(keeper.KeepAsync);
         return keeper;
     }

@@ -1,4 +1,6 @@
-namespace Kv.Client.Core;
+using Kv.Client.Core.Host;
+
+namespace Kv.Client.Core.Leases;
 
 /// <summary>Decides when a lease is renewed, and when it is lost.</summary>
 /// <param name="Renewed">When the last successful renewal was sent. Its response may have been slow.</param>

@@ -1,11 +1,15 @@
+using Kv.Client.Core.Calls;
+using Kv.Client.Core.Host;
+using Kv.Client.Core.Leases;
 using Kv.Client.Core.Messages;
 
-namespace Kv.Client.Core;
+namespace Kv.Client.Core.Locks;
 
 /// <summary>The key by which a client holds a lock or leads an election. Any client can delete it.</summary>
 /// <param name="header">The header of a response at whose revision the key was a holder.</param>
 /// <param name="keeper">Renews the key's lease; null if the caller does, or nobody.</param>
 internal sealed class Claim(ClusterClient client, KeyValue row, ResponseHeader header, LeaseKeeper? keeper)
+    : IHeldKey
 {
     private volatile bool _hasEnded;
 

@@ -1,6 +1,8 @@
+using Kv.Client.Core.Calls;
 using Kv.Client.Core.Messages;
+using Kv.Client.Core.Watches;
 
-namespace Kv.Client.Core;
+namespace Kv.Client.Core.Locks;
 
 /// <param name="Key">The leader's key; null if nobody leads.</param>
 internal sealed record Leader(ResponseHeader Header, KeyValue? Key);
@@ -27,7 +29,7 @@ internal sealed class LeaderWatch(LockQueue queue, Call call, TimeSpan outageLim
         var state = queue.StateOf(oldest is null ? [] : [oldest]);
         if (state.Blockers.Count > 0)
         {
-            queue.Client.ObserverOf(call).ElectionBlocked(state);
+            (queue.Client.ObserverOf(call) as ILockObserver)?.ElectionBlocked(state);
         }
 
         return state.Holders.Count > 0 ? oldest : null;

@@ -1,7 +1,11 @@
 using System.Text;
+using Kv.Client.Core.Calls;
+using Kv.Client.Core.Host;
+using Kv.Client.Core.Keys;
 using Kv.Client.Core.Messages;
+using Kv.Client.Core.Text;
 
-namespace Kv.Client.Core;
+namespace Kv.Client.Core.Locks;
 
 /// <summary>Reads and changes the keys below the name of a lock or election. <see cref="LockState"/> decides
 /// what they mean. All these calls are safe to repeat.</summary>

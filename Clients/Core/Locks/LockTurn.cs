@@ -1,6 +1,9 @@
+using Kv.Client.Core.Calls;
+using Kv.Client.Core.Host;
 using Kv.Client.Core.Messages;
+using Kv.Client.Core.Text;
 
-namespace Kv.Client.Core;
+namespace Kv.Client.Core.Locks;
 
 /// <summary>One place in the queue of a lock or election. Each step can be repeated at any member, so the
 /// place survives a failover. The server's Lock and Campaign calls use the same keys, but cannot be resumed:

@@ -1,4 +1,8 @@
-namespace Kv.Client.Core;
+using Kv.Client.Core.Calls;
+using Kv.Client.Core.Host;
+using Kv.Client.Core.Leases;
+
+namespace Kv.Client.Core.Locks;
 
 /// <summary>When a waiter that has lost its place joins the queue again.</summary>
 internal enum Rejoin
@@ -76,7 +80,7 @@ internal sealed class LockWait(LockQueue queue, byte[] value, long seconds, Time
         }
         finally
         {
-            Client.ObserverOf(call).LockWaiting(this, null);
+            (Client.ObserverOf(call) as ILockObserver)?.LockWaiting(this, null);
         }
     }
 
@@ -151,7 +155,7 @@ internal sealed class LockWait(LockQueue queue, byte[] value, long seconds, Time
             while (turn.Own is null || turn.Step is LockStep.WatchPrevious or LockStep.WatchDeletions)
             {
                 _ahead = turn.Ahead;
-                Client.ObserverOf(call).LockWaiting(this, _ahead);
+                (Client.ObserverOf(call) as ILockObserver)?.LockWaiting(this, _ahead);
                 if (turn.Own is null || _deadline.IsOver)
                 {
                     return true;

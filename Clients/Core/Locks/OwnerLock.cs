@@ -1,6 +1,9 @@
+using Kv.Client.Core.Calls;
+using Kv.Client.Core.Host;
+using Kv.Client.Core.Leases;
 using Kv.Client.Core.Messages;
 
-namespace Kv.Client.Core;
+namespace Kv.Client.Core.Locks;
 
 /// <summary>A lock that outlives its process. The note in its key names an owner, and nobody renews its
 /// lease. Each extension moves the key to a new lease, so the key keeps its place in the queue.</summary>

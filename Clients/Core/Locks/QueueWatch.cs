@@ -1,6 +1,9 @@
+using Kv.Client.Core.Calls;
+using Kv.Client.Core.Host;
 using Kv.Client.Core.Messages;
+using Kv.Client.Core.Watches;
 
-namespace Kv.Client.Core;
+namespace Kv.Client.Core.Locks;
 
 /// <summary>A key or range whose deletions end a wait.</summary>
 internal sealed record Wake(RangeRequest Keys, bool OnPut = false)

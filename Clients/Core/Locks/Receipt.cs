@@ -1,7 +1,10 @@
 using System.Security.Cryptography;
 using System.Text;
+using Kv.Client.Core.Calls;
+using Kv.Client.Core.Host;
+using Kv.Client.Core.Leases;
 
-namespace Kv.Client.Core;
+namespace Kv.Client.Core.Locks;
 
 /// <summary>A lease without keys that shows that an owner has acquired a lock and has not released it. If the
 /// receipt exists at a release but the owner is not a holder, the lock was lost. If neither exists, the owner

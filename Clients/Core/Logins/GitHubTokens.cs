@@ -2,9 +2,10 @@ using System.Net.Http;
 using System.Security.Authentication;
 using System.Text;
 using System.Text.RegularExpressions;
+using Kv.Client.Core.Host;
 using Kv.Common.Net;
 
-namespace Kv.Client.Core;
+namespace Kv.Client.Core.Logins;
 
 /// <summary>Requests tokens from GitHub Actions. While they are in use, it always has one with two thirds of
 /// its life left, so that a login outlasts an outage of the service. Thread-safe.</summary>

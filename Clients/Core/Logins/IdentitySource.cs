@@ -1,8 +1,9 @@
 using System.Security.Authentication;
 using System.Text.RegularExpressions;
+using Kv.Client.Core.Host;
 using Kv.Common.Net;
 
-namespace Kv.Client.Core;
+namespace Kv.Client.Core.Logins;
 
 /// <summary>Gets the identity token of a pipeline or pod for all clients, or stands for the domain account of
 /// the process. No message contains a token.</summary>

@@ -1,6 +1,6 @@
 using System.Net;
 
-namespace Kv.Client.Core;
+namespace Kv.Client.Core.Logins;
 
 /// <summary>Decides which endpoints may get a client's secrets.</summary>
 internal static class LoginRules

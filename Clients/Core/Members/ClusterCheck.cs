@@ -1,7 +1,8 @@
+using Kv.Client.Core.Host;
 using Kv.Client.Core.Messages;
 using Kv.Common.Net;
 
-namespace Kv.Client.Core;
+namespace Kv.Client.Core.Members;
 
 /// <summary>Checks that a member belongs to the client's cluster, because etcd ignores the header with the
 /// cluster's id. A mismatch fails like the refusal of a Kv member.</summary>
@@ -45,7 +46,7 @@ internal sealed class ClusterCheck(ClusterTracker cluster, Member member)
     }
 
     /// <summary>Returns null if the member does not serve this call.</summary>
-    private async Task<Response?> TryAsync<T>(IRequest<T> request, Attempt attempt)
+    private async Task<Response?> TryAsync<T>(ApiRequest<T> request, Attempt attempt)
         where T : Response
     {
         try

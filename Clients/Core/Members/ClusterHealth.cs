@@ -1,4 +1,4 @@
-namespace Kv.Client.Core;
+namespace Kv.Client.Core.Members;
 
 internal enum ClusterHealth
 {

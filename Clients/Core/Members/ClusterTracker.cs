@@ -1,6 +1,7 @@
+using Kv.Client.Core.Host;
 using Kv.Common.Net;
 
-namespace Kv.Client.Core;
+namespace Kv.Client.Core.Members;
 
 /// <summary>Records which cluster a client uses now, and which ids that cluster had before. A client with a
 /// profile names its cluster in every call, and moves only to a successor. Any other client uses whichever

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Net;
 
-namespace Kv.Client.Core;
+namespace Kv.Client.Core.Members;
 
 /// <summary>The parts of an endpoint as a user writes it. Each client fills in the missing parts.</summary>
 /// <param name="Scheme">http or https; null if the text has none.</param>

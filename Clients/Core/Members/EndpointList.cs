@@ -1,6 +1,6 @@
 using Kv.Client.Core.Messages;
 
-namespace Kv.Client.Core;
+namespace Kv.Client.Core.Members;
 
 /// <summary>The endpoints of a client. The endpoint of a removed member is no longer listed, but remains the
 /// last resort, because a machine often joins again after a restore.</summary>
@@ -10,7 +10,7 @@ internal sealed class EndpointList : IDisposable
     /// member.</summary>
     private const int LinksOfSingleEndpoint = 3;
 
-    private readonly ClusterClient _client;
+    private readonly ClientContext _client;
     private readonly object _gate = new();
 
     /// <summary>The members that only get calls for themselves.</summary>
@@ -22,7 +22,7 @@ internal sealed class EndpointList : IDisposable
     /// other endpoint is the user's own, such as a load balancer or a tunnel.</summary>
     private HashSet<string>? _memberUrls;
 
-    public EndpointList(ClusterClient client)
+    public EndpointList(ClientContext client)
     {
         var given = client.Options.Endpoints;
         var addresses = given.Count == 1 ? Enumerable.Repeat(given[0], LinksOfSingleEndpoint) : given;

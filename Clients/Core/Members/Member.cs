@@ -1,4 +1,6 @@
-namespace Kv.Client.Core;
+using Kv.Client.Core.Host;
+
+namespace Kv.Client.Core.Members;
 
 /// <summary>The result of checking a member.</summary>
 /// <param name="Responds">Whether the member responds, although it may have no leader.</param>
@@ -8,7 +10,7 @@ internal sealed record Probe(Member Member, bool Responds, AttemptException? Err
 /// <summary>The client's state for one link to an endpoint.</summary>
 internal sealed class Member : IDisposable
 {
-    private readonly ClusterClient _client;
+    private readonly ClientContext _client;
     private readonly object _gate = new();
     private CancellationTokenSource _left = new();
     private CancellationTokenSource _abandoned = new();
@@ -18,7 +20,7 @@ internal sealed class Member : IDisposable
     private int _calls;
     private long _requestBytes;
 
-    public Member(ClusterClient client, string address)
+    public Member(ClientContext client, string address)
     {
         (_client, Address, Login) = (client, address, new Login(client, this));
         Comments = new(this);

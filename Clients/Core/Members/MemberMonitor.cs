@@ -1,8 +1,10 @@
-namespace Kv.Client.Core;
+using Kv.Client.Core.Host;
+
+namespace Kv.Client.Core.Members;
 
 /// <summary>Distinguishes a slow call from a failed member: while calls wait, the member must respond to
 /// probes, or be busy sending. An idle client has no timer.</summary>
-internal sealed class MemberMonitor(ClusterClient client)
+internal sealed class MemberMonitor(ClientContext client)
 {
     /// <summary>A probe waits behind requests, so a member gets another failover timeout for this many of
     /// their bytes.</summary>

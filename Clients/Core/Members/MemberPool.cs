@@ -1,12 +1,13 @@
 using System.Collections.Concurrent;
+using Kv.Client.Core.Host;
 
-namespace Kv.Client.Core;
+namespace Kv.Client.Core.Members;
 
 /// <summary>Chooses the member that gets all calls. After a failure, no member gets a call before it has
 /// responded to a probe.</summary>
 internal sealed class MemberPool : IDisposable
 {
-    private readonly ClusterClient _client;
+    private readonly ClientContext _client;
     private readonly MemberMonitor _monitor;
     private readonly object _gate = new();
 
@@ -19,7 +20,7 @@ internal sealed class MemberPool : IDisposable
     private volatile string? _reportedAddress;
     private volatile string? _leftBecause;
 
-    public MemberPool(ClusterClient client) =>
+    public MemberPool(ClientContext client) =>
         (_client, _monitor, Endpoints) = (client, new MemberMonitor(client), new EndpointList(client));
 
     public EndpointList Endpoints { get; }

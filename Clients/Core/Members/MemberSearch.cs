@@ -1,4 +1,6 @@
-namespace Kv.Client.Core;
+using Kv.Client.Core.Host;
+
+namespace Kv.Client.Core.Members;
 
 /// <param name="Member">Null if no member is usable.</param>
 /// <param name="Errors">Why no member is usable.</param>
@@ -10,8 +12,11 @@ internal sealed record SearchResult(Member? Member, AttemptException[] Errors)
 
 /// <summary>Probes members one after the other, without waiting for slow ones. Finds the first member that
 /// is ready, or otherwise one without a leader, which still serves some calls.</summary>
-internal sealed class MemberSearch(ClusterClient client, Member[] order)
+internal sealed class MemberSearch(ClientContext client, Member[] order)
 {
+    /// <summary>A load balancer may lead the next connection to the right cluster.</summary>
+    public const int MismatchesPerLink = 5;
+
     /// <summary>After this time, a search reports slow members, and accepts one without a leader.</summary>
     private static readonly TimeSpan SlowAfter = TimeSpan.FromMilliseconds(800);
 
@@ -67,7 +72,7 @@ internal sealed class MemberSearch(ClusterClient client, Member[] order)
     {
         if (_failed.Count == order.Length)
         {
-            return Candidates.Any() || _mismatches >= order.Length * CallRules.MismatchesPerLink;
+            return Candidates.Any() || _mismatches >= order.Length * MismatchesPerLink;
         }
 
         return isSlow && _untried.Count == 0 && Candidates.Any(probe => probe.Responds || isSingle);
@@ -77,7 +82,7 @@ internal sealed class MemberSearch(ClusterClient client, Member[] order)
     {
         foreach (var same in order.Except(_untried).Except(_failed.Keys).GroupBy(member => member.Address))
         {
-            client.Options.Observer.ProbeDelayed(same.First());
+            client.Options.Observer.ProbeDelayed(same.First().Link);
         }
     }
 

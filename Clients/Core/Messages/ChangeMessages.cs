@@ -1,11 +1,14 @@
 // The messages of Kv's own service for changes, which etcd lacks.
 
+using Kv.Client.Core.Text;
+
 namespace Kv.Client.Core.Messages;
 
 /// <summary>A transaction with higher limits, which only puts and deletes.</summary>
-internal sealed record ApplyRequest : IRequest<TxnResponse>, IWrite
+internal sealed record ApplyRequest : ApiRequest<TxnResponse>, IWrite
 {
-    public string Operation => "Apply";
+    public override Route Route =>
+        new("Apply", "/v3/changes/apply", IsRepeatable: CheckOnly || Id is not null);
 
     public TxnRequest Txn { get; init; } = new();
 
@@ -20,18 +23,20 @@ internal sealed record ApplyRequest : IRequest<TxnResponse>, IWrite
 
     public bool CheckOnly { get; init; }
 
-    /// <summary>Allows the change to exceed the <see cref="WatcherLimit"/>.</summary>
+    /// <summary>Allows the change to exceed the limit for watchers.</summary>
     public bool AllowLarge { get; init; }
 
     public int? CountWrittenBytes() => CheckOnly ? null : Txn.CountWrittenBytes();
+
+    public override IEnumerable<string> Subjects() => Txn.Subjects();
 }
 
 /// <summary>The condition that a range has exactly this many keys.</summary>
 internal sealed record KeyCount(byte[] Key, byte[] RangeEnd, long Count);
 
-internal sealed record ChangeListRequest : IRequest<ChangeListResponse>
+internal sealed record ChangeListRequest : ApiRequest<ChangeListResponse>
 {
-    public string Operation => "ListChanges";
+    public override Route Route => Route.Repeatable("ListChanges", "/v3/changes/list");
 
     public byte[] Key { get; init; } = [];
 
@@ -51,6 +56,8 @@ internal sealed record ChangeListRequest : IRequest<ChangeListResponse>
     public bool WholeChange { get; init; }
 
     public byte[]? PageToken { get; init; }
+
+    public override IEnumerable<string> Subjects() => [KeyBytes.Describe(Key, RangeEnd)];
 }
 
 internal sealed class ChangeListResponse : Response

@@ -3,19 +3,6 @@
 
 namespace Kv.Client.Core.Messages;
 
-internal interface IRequest<TResponse>
-{
-    /// <summary>The name of the method in etcd's API.</summary>
-    string Operation { get; }
-}
-
-/// <summary>A request that may change the cluster.</summary>
-internal interface IWrite
-{
-    /// <summary>Returns the approximate size of the request; null if it changes nothing.</summary>
-    int? CountWrittenBytes();
-}
-
 internal class Response
 {
     public ResponseHeader Header { get; set; } = ResponseHeader.Empty;
@@ -35,14 +22,18 @@ internal sealed record ResponseHeader
     public ulong RaftTerm { get; init; }
 }
 
-internal sealed class AuthStatusRequest : IRequest<Response>
+internal sealed record AuthStatusRequest : ApiRequest<Response>
 {
-    public string Operation => "AuthStatus";
+    public override Route Route => Route.Repeatable("AuthStatus", "/v3/auth/status");
+
+    public override IEnumerable<string> Subjects() => [];
 }
 
-internal sealed class StatusRequest : IRequest<MemberStatus>
+internal sealed record StatusRequest : ApiRequest<MemberStatus>
 {
-    public string Operation => "Status";
+    public override Route Route => Route.Repeatable("Status", "/v3/maintenance/status");
+
+    public override IEnumerable<string> Subjects() => [];
 }
 
 internal class MemberStatus : Response
@@ -55,11 +46,13 @@ internal class MemberStatus : Response
     public ulong[] ReplacedClusters { get; set; } = [];
 }
 
-internal sealed class MemberListRequest : IRequest<MemberListResponse>
+internal sealed record MemberListRequest : ApiRequest<MemberListResponse>
 {
-    public string Operation => "MemberList";
+    public override Route Route => Route.Repeatable("MemberList", "/v3/cluster/member/list");
 
     public bool Linearizable { get; set; }
+
+    public override IEnumerable<string> Subjects() => [];
 }
 
 internal sealed class MemberListResponse : Response

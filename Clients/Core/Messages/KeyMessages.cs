@@ -1,3 +1,5 @@
+using Kv.Client.Core.Text;
+
 namespace Kv.Client.Core.Messages;
 
 internal enum SortOrder
@@ -16,9 +18,9 @@ internal enum SortTarget
     Value,
 }
 
-internal sealed record RangeRequest : IRequest<RangeResponse>
+internal sealed record RangeRequest : ApiRequest<RangeResponse>
 {
-    public string Operation => "Range";
+    public override Route Route => Route.Repeatable("Range", "/v3/kv/range");
 
     public byte[] Key { get; set; } = [];
 
@@ -42,6 +44,8 @@ internal sealed record RangeRequest : IRequest<RangeResponse>
     public long MinModRevision { get; set; }
 
     public long MaxCreateRevision { get; set; }
+
+    public override IEnumerable<string> Subjects() => [KeyBytes.Describe(Key, RangeEnd)];
 }
 
 internal sealed class RangeResponse : Response
@@ -71,9 +75,9 @@ internal sealed class KeyValue
     public long Lease { get; set; }
 }
 
-internal sealed class PutRequest : IRequest<Response>, IWrite
+internal sealed record PutRequest : ApiRequest<Response>, IWrite
 {
-    public string Operation => "Put";
+    public override Route Route => Route.Once("Put", "/v3/kv/put");
 
     public byte[] Key { get; set; } = [];
 
@@ -84,11 +88,13 @@ internal sealed class PutRequest : IRequest<Response>, IWrite
     public bool IgnoreLease { get; set; }
 
     public int? CountWrittenBytes() => Key.Length + Value.Length;
+
+    public override IEnumerable<string> Subjects() => [KeyBytes.Describe(Key, null)];
 }
 
-internal sealed class DeleteRangeRequest : IRequest<DeleteRangeResponse>, IWrite
+internal sealed record DeleteRangeRequest : ApiRequest<DeleteRangeResponse>, IWrite
 {
-    public string Operation => "DeleteRange";
+    public override Route Route => Route.Once("DeleteRange", "/v3/kv/deleterange");
 
     public byte[] Key { get; set; } = [];
 
@@ -97,6 +103,8 @@ internal sealed class DeleteRangeRequest : IRequest<DeleteRangeResponse>, IWrite
     public bool PrevKv { get; set; }
 
     public int? CountWrittenBytes() => Key.Length;
+
+    public override IEnumerable<string> Subjects() => [KeyBytes.Describe(Key, RangeEnd)];
 }
 
 internal sealed class DeleteRangeResponse : Response

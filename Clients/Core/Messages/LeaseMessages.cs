@@ -1,8 +1,8 @@
 namespace Kv.Client.Core.Messages;
 
-internal sealed class LeaseGrantRequest : IRequest<LeaseResponse>, IWrite
+internal sealed record LeaseGrantRequest : ApiRequest<LeaseResponse>, IWrite
 {
-    public string Operation => "LeaseGrant";
+    public override Route Route => Route.Once("LeaseGrant", "/v3/lease/grant");
 
     /// <summary>The time to live in seconds.</summary>
     public long Ttl { get; set; }
@@ -11,26 +11,31 @@ internal sealed class LeaseGrantRequest : IRequest<LeaseResponse>, IWrite
     public long Id { get; set; }
 
     public int? CountWrittenBytes() => 0;
+
+    public override IEnumerable<string> Subjects() => Id == 0 ? [] : [RequestSubject.Lease(Id)];
 }
 
-internal abstract class LeaseRequest
+internal closed record LeaseRequest<TResponse> : ApiRequest<TResponse>
+    where TResponse : Response
 {
     public long Id { get; set; }
+
+    public override IEnumerable<string> Subjects() => [RequestSubject.Lease(Id)];
 }
 
-internal sealed class LeaseKeepAliveRequest : LeaseRequest, IRequest<LeaseResponse>
+internal sealed record LeaseKeepAliveRequest : LeaseRequest<LeaseResponse>
 {
-    public string Operation => "LeaseKeepAlive";
+    public override Route Route => Route.Repeatable("LeaseKeepAlive", "/v3/lease/keepalive");
 }
 
-internal sealed class LeaseCheckRequest : LeaseRequest, IRequest<LeaseResponse>
+internal sealed record LeaseCheckRequest : LeaseRequest<LeaseResponse>
 {
-    public string Operation => "LeaseTimeToLive";
+    public override Route Route => Route.Repeatable("LeaseTimeToLive", "/v3/lease/timetolive");
 }
 
-internal sealed class LeaseRevokeRequest : LeaseRequest, IRequest<Response>, IWrite
+internal sealed record LeaseRevokeRequest : LeaseRequest<Response>, IWrite
 {
-    public string Operation => "LeaseRevoke";
+    public override Route Route => Route.Once("LeaseRevoke", "/v3/lease/revoke");
 
     public int? CountWrittenBytes() => 0;
 }

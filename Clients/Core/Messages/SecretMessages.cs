@@ -1,5 +1,7 @@
 // The messages of Kv's own service for secrets, which etcd lacks.
 
+using Kv.Client.Core.Text;
+
 namespace Kv.Client.Core.Messages;
 
 /// <summary>Marks a call whose request or response has a secret. A transport treats it like a password: it
@@ -7,11 +9,13 @@ namespace Kv.Client.Core.Messages;
 internal interface IConfidential;
 
 /// <summary>Stores versions that no key has yet, so repeating the request is harmless.</summary>
-internal sealed class StoreSecretsRequest : IRequest<StoreSecretsResponse>, IConfidential
+internal sealed record StoreSecretsRequest : ApiRequest<StoreSecretsResponse>, IConfidential
 {
-    public string Operation => "StoreSecrets";
+    public override Route Route => Route.Repeatable("StoreSecrets", "/v3/secrets/store");
 
     public NewSecret[] Secrets { get; set; } = [];
+
+    public override IEnumerable<string> Subjects() => Secrets.Select(one => KeyBytes.Describe(one.Key, null));
 }
 
 internal sealed class NewSecret
@@ -28,11 +32,13 @@ internal sealed class StoreSecretsResponse : Response
     public byte[][] References { get; set; } = [];
 }
 
-internal sealed class ReadSecretsRequest : IRequest<ReadSecretsResponse>, IConfidential
+internal sealed record ReadSecretsRequest : ApiRequest<ReadSecretsResponse>, IConfidential
 {
-    public string Operation => "ReadSecrets";
+    public override Route Route => Route.Repeatable("ReadSecrets", "/v3/secrets/read");
 
     public byte[][] Keys { get; set; } = [];
+
+    public override IEnumerable<string> Subjects() => Keys.Select(key => KeyBytes.Describe(key, null));
 }
 
 internal sealed class ReadSecretsResponse : Response
@@ -61,13 +67,15 @@ internal sealed class StoredSecret
     public bool IsLost { get; set; }
 }
 
-internal sealed class ClearSecretsRequest : IRequest<ClearSecretsResponse>
+internal sealed record ClearSecretsRequest : ApiRequest<ClearSecretsResponse>
 {
-    public string Operation => "ClearSecrets";
+    public override Route Route => Route.Once("ClearSecrets", "/v3/secrets/clear");
 
     public byte[] Key { get; set; } = [];
 
     public byte[]? RangeEnd { get; set; }
+
+    public override IEnumerable<string> Subjects() => [KeyBytes.Describe(Key, RangeEnd)];
 }
 
 internal sealed class ClearSecretsResponse : Response
@@ -78,9 +86,11 @@ internal sealed class ClearSecretsResponse : Response
     public long Keys { get; set; }
 }
 
-internal sealed class ReplaceDataKeyRequest : IRequest<ReplaceDataKeyResponse>
+internal sealed record ReplaceDataKeyRequest : ApiRequest<ReplaceDataKeyResponse>
 {
-    public string Operation => "ReplaceDataKey";
+    public override Route Route => Route.Once("ReplaceDataKey", "/v3/secrets/datakey/replace");
+
+    public override IEnumerable<string> Subjects() => [];
 }
 
 internal sealed class ReplaceDataKeyResponse : Response
@@ -93,9 +103,11 @@ internal sealed class ReplaceDataKeyResponse : Response
     public bool IsContinued { get; set; }
 }
 
-internal sealed class SaveDataKeysRequest : IRequest<SaveDataKeysResponse>, IConfidential
+internal sealed record SaveDataKeysRequest : ApiRequest<SaveDataKeysResponse>, IConfidential
 {
-    public string Operation => "SaveDataKeys";
+    public override Route Route => Route.Repeatable("SaveDataKeys", "/v3/secrets/datakey/save");
+
+    public override IEnumerable<string> Subjects() => [];
 }
 
 internal sealed class SaveDataKeysResponse : Response

@@ -1,19 +1,25 @@
 // The messages of Kv's own service for security reviews. security.proto describes their fields.
 
+using Kv.Client.Core.Text;
+
 namespace Kv.Client.Core.Messages;
 
-internal sealed class ListAccessRequest : IRequest<ListAccessResponse>
+internal sealed record ListAccessRequest : ApiRequest<ListAccessResponse>
 {
-    public string Operation => "ListAccess";
+    public override Route Route => Route.Repeatable("ListAccess", "/v3/security/access");
 
     public byte[] Key { get; set; } = [];
 
     public byte[]? RangeEnd { get; set; }
+
+    public override IEnumerable<string> Subjects() => [KeyBytes.Describe(Key, RangeEnd)];
 }
 
-internal sealed class ListOwnAccessRequest : IRequest<ListAccessResponse>
+internal sealed record ListOwnAccessRequest : ApiRequest<ListAccessResponse>
 {
-    public string Operation => "ListOwnAccess";
+    public override Route Route => Route.Repeatable("ListOwnAccess", "/v3/security/access/own");
+
+    public override IEnumerable<string> Subjects() => [];
 }
 
 internal sealed class ListAccessResponse : Response
@@ -42,20 +48,22 @@ internal sealed class AccessEntry
     public bool IsPartial { get; set; }
 }
 
-internal sealed class ChangeOwnPasswordRequest : IRequest<Response>, IConfidential
+internal sealed record ChangeOwnPasswordRequest : ApiRequest<Response>, IConfidential
 {
-    public string Operation => "ChangeOwnPassword";
+    public override Route Route => Route.Once("ChangeOwnPassword", "/v3/security/password");
 
     public string Name { get; set; } = "";
 
     public string OldPassword { get; set; } = "";
 
     public string Password { get; set; } = "";
+
+    public override IEnumerable<string> Subjects() => [];
 }
 
-internal sealed record SearchAuditRequest : IRequest<SearchAuditResponse>
+internal sealed record SearchAuditRequest : ApiRequest<SearchAuditResponse>
 {
-    public string Operation => "SearchAudit";
+    public override Route Route => Route.Repeatable("SearchAudit", "/v3/security/audit");
 
     public byte[]? Key { get; set; }
 
@@ -70,6 +78,8 @@ internal sealed record SearchAuditRequest : IRequest<SearchAuditResponse>
     public bool Refused { get; set; }
 
     public byte[]? Cursor { get; set; }
+
+    public override IEnumerable<string> Subjects() => [];
 }
 
 internal sealed class SearchAuditResponse : Response
@@ -117,9 +127,11 @@ internal sealed class AuditOperation
     public long ReadRevision { get; set; }
 }
 
-internal sealed class ListSettingsRequest : IRequest<ListSettingsResponse>
+internal sealed record ListSettingsRequest : ApiRequest<ListSettingsResponse>
 {
-    public string Operation => "ListSettings";
+    public override Route Route => Route.Repeatable("ListSettings", "/v3/security/settings");
+
+    public override IEnumerable<string> Subjects() => [];
 }
 
 internal sealed class ListSettingsResponse : Response

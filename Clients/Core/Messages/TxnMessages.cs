@@ -1,14 +1,21 @@
+using Kv.Client.Core.Text;
+
 namespace Kv.Client.Core.Messages;
 
-internal sealed class TxnRequest : IRequest<TxnResponse>, IWrite
+internal sealed record TxnRequest : ApiRequest<TxnResponse>, IWrite
 {
-    public string Operation => "Txn";
+    /// <summary>The number of operations that etcd takes by default.</summary>
+    public const int OperationsDefault = 128;
+
+    public override Route Route => new("Txn", "/v3/kv/txn", IsRepeatable: !HasWrites);
 
     public Compare[] Compare { get; set; } = [];
 
     public RequestOp[] Success { get; set; } = [];
 
     public RequestOp[] Failure { get; set; } = [];
+
+    private bool HasWrites => RequestOp.AnyWrites(Success) || RequestOp.AnyWrites(Failure);
 
     /// <summary>Writes a key without making it permanent if it has a lease.</summary>
     /// <param name="after">Operations that follow the write.</param>
@@ -19,9 +26,13 @@ internal sealed class TxnRequest : IRequest<TxnResponse>, IWrite
         Failure = [new() { Put = new() { Key = key, Value = value, IgnoreLease = true } }, .. after],
     };
 
-    public int? CountWrittenBytes() => RequestOp.AnyWrites(Success) || RequestOp.AnyWrites(Failure)
+    public int? CountWrittenBytes() => HasWrites
         ? Success.Concat(Failure).Sum(one => one.Put?.CountWrittenBytes() ?? one.Txn?.CountWrittenBytes())
         : null;
+
+    public override IEnumerable<string> Subjects() => Success.Concat(Failure)
+        .SelectMany(one => one.Request?.Subjects() ?? [])
+        .Concat(Compare.Select(compare => KeyBytes.Describe(compare.Key, compare.RangeEnd)));
 }
 
 internal sealed class TxnResponse : Response
@@ -98,6 +109,8 @@ internal sealed class RequestOp
     public DeleteRangeRequest? DeleteRange { get; set; }
 
     public TxnRequest? Txn { get; set; }
+
+    public IHasSubject? Request => Put ?? DeleteRange ?? Txn ?? (IHasSubject?)Range;
 
     public static bool AnyWrites(RequestOp[] operations) =>
         Array.Exists(operations, one => one.Range is null);

@@ -1,8 +1,10 @@
+using Kv.Client.Core.Text;
+
 namespace Kv.Client.Core.Messages;
 
 /// <summary>A watch has no filters, because it needs all changes to notice a restore or a stuck
 /// stream.</summary>
-internal sealed record WatchCreateRequest
+internal sealed record WatchCreateRequest : IHasSubject
 {
     public byte[] Key { get; init; } = [];
 
@@ -14,6 +16,8 @@ internal sealed record WatchCreateRequest
     public bool ProgressNotify { get; init; }
 
     public bool PrevKv { get; init; }
+
+    public IEnumerable<string> Subjects() => [KeyBytes.Describe(Key, RangeEnd)];
 }
 
 /// <summary>One message of a watch: created, canceled, progress, or the events of whole revisions.</summary>

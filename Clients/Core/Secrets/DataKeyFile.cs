@@ -1,6 +1,6 @@
 using System.Text;
 
-namespace Kv.Client.Core;
+namespace Kv.Client.Core.Secrets;
 
 /// <summary>The rules and messages about the saved file with data keys, for all commands.</summary>
 internal static class DataKeyFile

@@ -1,6 +1,9 @@
+using Kv.Client.Core.Calls;
+using Kv.Client.Core.Host;
 using Kv.Client.Core.Messages;
+using Kv.Client.Core.Text;
 
-namespace Kv.Client.Core;
+namespace Kv.Client.Core.Secrets;
 
 /// <summary>The calls for secrets, for all clients. Writing a secret takes two steps: <see cref="StoreAsync"/>
 /// returns a reference, and any ordinary write then sets the key to it. So conditions, leases, comments and
@@ -49,9 +52,9 @@ internal sealed class SecretClient(ClusterClient client, Call call)
         while (references.Count < secrets.Count)
         {
             var batch = BatchOf(secrets, references.Count, secret => secret.Key.Length + secret.Value.Length);
-            var policy = new CallPolicy(IsRepeatable: true) { Bytes = batch.Sum(one => one.Value.Length) };
+            var bytes = batch.Sum(one => one.Value.Length);
             var request = new StoreSecretsRequest { Secrets = batch };
-            references.AddRange((await SendAsync(request, policy).ConfigureAwait(false)).References);
+            references.AddRange((await SendAsync(request, bytes).ConfigureAwait(false)).References);
         }
 
         return references;
@@ -80,7 +83,7 @@ internal sealed class SecretClient(ClusterClient client, Call call)
         while (found.Count < keys.Count)
         {
             var request = new ReadSecretsRequest { Keys = BatchOf(keys, found.Count, key => key.Length) };
-            found.AddRange((await SendAsync(request, new(IsRepeatable: true)).ConfigureAwait(false)).Secrets);
+            found.AddRange((await SendAsync(request).ConfigureAwait(false)).Secrets);
         }
 
         if (found.Find(secret => secret.IsLost) is { } lost)
@@ -108,7 +111,7 @@ internal sealed class SecretClient(ClusterClient client, Call call)
             if (!secret.Reference.SequenceEqual(row.Value))
             {
                 var message = $"The secret '{name}' has changed, and only its current version can be read.";
-                throw ChangeWriter.Conflict(client, message, row);
+                throw client.Conflict(message, row);
             }
 
             byName[name] = secret;
@@ -120,15 +123,14 @@ internal sealed class SecretClient(ClusterClient client, Call call)
     /// <summary>Destroys all versions but the current ones. A repeated call could destroy a later version,
     /// so it is sent once.</summary>
     public Task<ClearSecretsResponse> ClearAsync(byte[] key, byte[]? rangeEnd) =>
-        SendAsync(new ClearSecretsRequest { Key = key, RangeEnd = rangeEnd }, new(IsRepeatable: false));
+        SendAsync(new ClearSecretsRequest { Key = key, RangeEnd = rangeEnd });
 
     public async Task<ReplaceDataKeyResponse> ReplaceDataKeyAsync()
     {
         var patient = new SecretClient(client, call with { Timeout = call.Timeout ?? ReplacementTimeout });
         try
         {
-            return await patient.SendAsync(new ReplaceDataKeyRequest(), new(IsRepeatable: false))
-                .ConfigureAwait(false);
+            return await patient.SendAsync(new ReplaceDataKeyRequest()).ConfigureAwait(false);
         }
         catch (Exception problem) when (problem.AsFailure() is { } failure && MayHaveBegun(failure))
         {
@@ -140,7 +142,7 @@ internal sealed class SecretClient(ClusterClient client, Call call)
     /// <summary>Returns the file that the restore of a snapshot needs. A cluster without a data key
     /// creates one.</summary>
     public async Task<byte[]> SaveDataKeysAsync() =>
-        (await SendAsync(new SaveDataKeysRequest(), new(IsRepeatable: true)).ConfigureAwait(false)).File;
+        (await SendAsync(new SaveDataKeysRequest()).ConfigureAwait(false)).File;
 
     private static bool MayHaveBegun(Failure failure) =>
         failure.Code is not (RpcCode.PermissionDenied or RpcCode.Unauthenticated or RpcCode.InvalidArgument)
@@ -160,16 +162,17 @@ internal sealed class SecretClient(ClusterClient client, Call call)
         return [.. batch];
     }
 
-    private async Task<T> SendAsync<T>(IRequest<T> request, CallPolicy policy)
+    private async Task<T> SendAsync<T>(ApiRequest<T> request, int bytes = 0)
         where T : Response
     {
         try
         {
             // These calls make no revision, so they have no comment, and are no part of a change.
             var plain = call with { Comment = null, Command = null, Undoes = 0 };
+            var policy = CallPolicy.Of(request) with { Bytes = bytes };
             return await client.SendAsync(request, policy, plain).ConfigureAwait(false);
         }
-        catch (Exception problem) when (ChangeCall.IsUnsupported(problem))
+        catch (Exception problem) when (problem.IsUnsupported())
         {
             var error = problem.AsFailure()!.LastError;
             var message = error?.Has("secrets need") == true

@@ -1,6 +1,7 @@
 using System.Text;
+using Kv.Client.Core.Text;
 
-namespace Kv.Client.Core;
+namespace Kv.Client.Core.Secrets;
 
 /// <summary>The value of a secret's key is a reference to its version. Only <see cref="SecretClient"/> gets
 /// the text.</summary>

@@ -1,6 +1,10 @@
+using Kv.Client.Core.Calls;
+using Kv.Client.Core.Host;
+using Kv.Client.Core.Members;
 using Kv.Client.Core.Messages;
+using Kv.Client.Core.Text;
 
-namespace Kv.Client.Core;
+namespace Kv.Client.Core.Security;
 
 /// <summary>A call in the audit log of a member.</summary>
 internal sealed record AuditRecord(string Member, AuditEntry Entry)

@@ -1,4 +1,4 @@
-namespace Kv.Client.Core;
+namespace Kv.Client.Core.Security;
 
 /// <summary>Converts the times of an audit search, which are microseconds since 1970.</summary>
 internal static class AuditTime

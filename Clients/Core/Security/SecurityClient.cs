@@ -1,6 +1,11 @@
+using Kv.Client.Core.Calls;
+using Kv.Client.Core.Host;
+using Kv.Client.Core.Keys;
+using Kv.Client.Core.Members;
 using Kv.Client.Core.Messages;
+using Kv.Client.Core.Text;
 
-namespace Kv.Client.Core;
+namespace Kv.Client.Core.Security;
 
 /// <summary>A member that a review could not ask.</summary>
 internal sealed record MemberFailure(string Member, Exception Cause);
@@ -18,10 +23,10 @@ internal sealed class SecurityClient(ClusterClient client, Call call)
     /// <param name="range">Null for the permissions of the caller.</param>
     public async Task<ListAccessResponse> ListAccessAsync(RangeRequest? range)
     {
-        IRequest<ListAccessResponse> request = range is null
+        ApiRequest<ListAccessResponse> request = range is null
             ? new ListOwnAccessRequest()
             : new ListAccessRequest { Key = range.Key, RangeEnd = range.RangeEnd };
-        var response = await SendAsync(request, new(IsRepeatable: true)).ConfigureAwait(false);
+        var response = await SendAsync(request).ConfigureAwait(false);
         if (response.IsOpen)
         {
             response.Entries = [OpenEntry()];
@@ -41,7 +46,7 @@ internal sealed class SecurityClient(ClusterClient client, Call call)
         }
 
         var name = KvText.Decode(key);
-        if (await ExistsAsync(KeyBytes.PrefixRange(KeyBytes.Append(key, "/"))).ConfigureAwait(false))
+        if (await ExistsAsync(KeyRanges.OfPrefix(KeyBytes.Append(key, "/"))).ConfigureAwait(false))
         {
             var message = $"There is no key '{name}'. For the folder, write '{name}/'.";
             throw client.Fail(FailureKind.KeyNotFound, RpcCode.NotFound, message);
@@ -58,7 +63,7 @@ internal sealed class SecurityClient(ClusterClient client, Call call)
     {
         var request =
             new ChangeOwnPasswordRequest { Name = user, OldPassword = oldPassword, Password = password };
-        return SendAsync(request, new(IsRepeatable: false));
+        return SendAsync(request);
     }
 
     /// <summary>Runs a function for all members at the same time. A member that fails does not affect the
@@ -91,11 +96,10 @@ internal sealed class SecurityClient(ClusterClient client, Call call)
     }
 
     /// <summary>Sends a request that only this member can answer.</summary>
-    public async Task<T> SendToAsync<T>(ReachedMember member, IRequest<T> request)
+    public async Task<T> SendToAsync<T>(ReachedMember member, ApiRequest<T> request)
         where T : Response
     {
-        var policy = new CallPolicy(IsRepeatable: true) { Member = member.Link };
-        var response = await SendAsync(request, policy).ConfigureAwait(false);
+        var response = await SendAsync(request, member.Link).ConfigureAwait(false);
         return response.Header.MemberId == member.Id
             ? response
             : throw Unreachable($"{member.Link.Address} leads to another member");
@@ -143,14 +147,15 @@ internal sealed class SecurityClient(ClusterClient client, Call call)
     private Exception Unreachable(string reason) =>
         client.Fail(FailureKind.Refused, RpcCode.FailedPrecondition, reason);
 
-    private async Task<T> SendAsync<T>(IRequest<T> request, CallPolicy policy)
+    private async Task<T> SendAsync<T>(ApiRequest<T> request, Member? member = null)
         where T : Response
     {
         try
         {
+            var policy = CallPolicy.Of(request) with { Member = member };
             return await client.SendAsync(request, policy, call).ConfigureAwait(false);
         }
-        catch (Exception problem) when (ChangeCall.IsUnsupported(problem))
+        catch (Exception problem) when (problem.IsUnsupported())
         {
             var endpoint = problem.AsFailure()!.LastError?.Endpoint;
             var message =

@@ -1,6 +1,8 @@
+using Kv.Client.Core.Calls;
+using Kv.Client.Core.Members;
 using Kv.Client.Core.Messages;
 
-namespace Kv.Client.Core;
+namespace Kv.Client.Core.Security;
 
 /// <summary>A value of a setting, and the members that have it.</summary>
 /// <param name="IsInconsistent">Whether the members disagree on this setting.</param>

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
 
-namespace Kv.Client.Core;
+namespace Kv.Client.Core.Tasks;
 
 /// <summary>The spelling of one cron expression. Cron, Quartz and AWS give some spellings different
 /// meanings, so Kv refuses those.</summary>

@@ -1,4 +1,4 @@
-namespace Kv.Client.Core;
+namespace Kv.Client.Core.Tasks;
 
 /// <summary>Decides which occurrences of a schedule a task still owes, and which it has missed.</summary>
 internal sealed class Occurrences(TaskRecord record, ScheduleNote note, TaskSchedule schedule)

@@ -1,6 +1,6 @@
 using System.Text;
 
-namespace Kv.Client.Core;
+namespace Kv.Client.Core.Tasks;
 
 /// <summary>The end of the error output of a run. Any thread may add to it.</summary>
 internal sealed class OutputTail

@@ -1,4 +1,4 @@
-namespace Kv.Client.Core;
+namespace Kv.Client.Core.Tasks;
 
 /// <summary>Keeps track of the schedules with which machines call a task. They differ during a
 /// rollout.</summary>

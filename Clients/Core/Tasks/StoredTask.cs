@@ -1,6 +1,8 @@
+using Kv.Client.Core.Keys;
+using Kv.Client.Core.Locks;
 using Kv.Client.Core.Messages;
 
-namespace Kv.Client.Core;
+namespace Kv.Client.Core.Tasks;
 
 /// <summary>The keys of one task at one revision.</summary>
 /// <param name="Record">Empty for a new task; null if the key has another value.</param>

@@ -1,6 +1,9 @@
+using Kv.Client.Core.Calls;
+using Kv.Client.Core.Keys;
+using Kv.Client.Core.Locks;
 using Kv.Client.Core.Messages;
 
-namespace Kv.Client.Core;
+namespace Kv.Client.Core.Tasks;
 
 /// <summary>The commands with which an administrator changes a task for all its machines.</summary>
 internal static class TaskAdministration

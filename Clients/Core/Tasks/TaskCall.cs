@@ -1,4 +1,7 @@
-namespace Kv.Client.Core;
+using Kv.Client.Core.Host;
+using Kv.Client.Core.Locks;
+
+namespace Kv.Client.Core.Tasks;
 
 /// <summary>What a machine asks for when it calls a task.</summary>
 internal sealed record TaskCall(string Name, TaskSchedule Schedule, int MaxAttempts, LockNote Caller)

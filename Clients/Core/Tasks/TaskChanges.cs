@@ -1,4 +1,6 @@
-namespace Kv.Client.Core;
+using Kv.Client.Core.Host;
+
+namespace Kv.Client.Core.Tasks;
 
 /// <summary>Each way in which the record of a task changes. The caller writes the result only if the stored
 /// record is still the same.</summary>

@@ -1,7 +1,10 @@
 using System.Text;
+using Kv.Client.Core.Calls;
+using Kv.Client.Core.Keys;
 using Kv.Client.Core.Messages;
+using Kv.Client.Core.Secrets;
 
-namespace Kv.Client.Core;
+namespace Kv.Client.Core.Tasks;
 
 /// <summary>The error output of a task's latest failure. It may contain passwords, so it is a
 /// secret.</summary>

@@ -1,4 +1,6 @@
-namespace Kv.Client.Core;
+using Kv.Client.Core.Host;
+
+namespace Kv.Client.Core.Tasks;
 
 internal enum TaskOutcome
 {

@@ -1,7 +1,8 @@
 using System.Globalization;
 using System.Text;
+using Kv.Client.Core.Host;
 
-namespace Kv.Client.Core;
+namespace Kv.Client.Core.Tasks;
 
 /// <summary>The stored form of a <see cref="TaskRecord"/>: a line for each schedule, run and request, such as
 /// <c>run; n=7; at=1767229200000; outcome=Missed</c>. Times are milliseconds since 1970.</summary>

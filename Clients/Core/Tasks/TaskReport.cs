@@ -1,4 +1,4 @@
-namespace Kv.Client.Core;
+namespace Kv.Client.Core.Tasks;
 
 internal enum TaskState
 {

@@ -1,4 +1,7 @@
-namespace Kv.Client.Core;
+using Kv.Client.Core.Host;
+using Kv.Client.Core.Locks;
+
+namespace Kv.Client.Core.Tasks;
 
 internal enum TaskVerdict
 {

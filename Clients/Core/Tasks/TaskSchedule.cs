@@ -1,4 +1,4 @@
-namespace Kv.Client.Core;
+namespace Kv.Client.Core.Tasks;
 
 /// <summary>One or more cron expressions in a time zone. The occurrences are whole seconds in UTC.</summary>
 internal sealed class TaskSchedule

@@ -1,6 +1,11 @@
+using Kv.Client.Core.Calls;
+using Kv.Client.Core.Host;
+using Kv.Client.Core.Keys;
+using Kv.Client.Core.Leases;
+using Kv.Client.Core.Locks;
 using Kv.Client.Core.Messages;
 
-namespace Kv.Client.Core;
+namespace Kv.Client.Core.Tasks;
 
 /// <summary>The first half of a call: it finds the due occurrence, and starts a run if the rules allow one.
 /// One transaction takes the lock and records the run, so neither exists without the other.</summary>
@@ -121,6 +126,6 @@ internal sealed record TaskStart(TaskDecision Decision, ClusterTime Time, TaskTu
             }
         }
 
-        return keeper.Held;
+        return keeper.Held as Claim;
     }
 }

@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace Kv.Client.Core;
+namespace Kv.Client.Core.Tasks;
 
 /// <summary>Converts the times of tasks, which are all in UTC.</summary>
 internal static class TaskTimes

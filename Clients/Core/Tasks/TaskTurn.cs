@@ -1,7 +1,10 @@
 using System.Runtime.ExceptionServices;
+using Kv.Client.Core.Calls;
+using Kv.Client.Core.Host;
+using Kv.Client.Core.Locks;
 using Kv.Client.Core.Messages;
 
-namespace Kv.Client.Core;
+namespace Kv.Client.Core.Tasks;
 
 /// <summary>Reports that this machine cannot start the work of a task or the program of a lock, and that
 /// none of it has run.</summary>

@@ -1,4 +1,6 @@
-namespace Kv.Client.Core;
+using Kv.Client.Core.Text;
+
+namespace Kv.Client.Core.Tasks;
 
 /// <summary>The environment variables from which the program of a task learns about its run.</summary>
 internal static class TaskVariables

@@ -1,4 +1,6 @@
-namespace Kv.Client.Core;
+using Kv.Client.Core.Host;
+
+namespace Kv.Client.Core.Tasks;
 
 /// <summary>Finds the moments at which the clocks of a time zone match one cron expression.</summary>
 /// <remarks>It uses only the zone's offsets at times in UTC. The other methods of .NET give wrong results in

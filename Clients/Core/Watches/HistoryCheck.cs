@@ -1,6 +1,10 @@
+using Kv.Client.Core.Calls;
+using Kv.Client.Core.Host;
+using Kv.Client.Core.Members;
 using Kv.Client.Core.Messages;
+using Kv.Client.Core.Text;
 
-namespace Kv.Client.Core;
+namespace Kv.Client.Core.Watches;
 
 /// <summary>Makes the reads with which a watch detects a restore or a stuck stream.</summary>
 internal sealed class HistoryCheck(

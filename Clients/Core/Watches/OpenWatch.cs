@@ -1,6 +1,9 @@
+using Kv.Client.Core.Calls;
+using Kv.Client.Core.Host;
+using Kv.Client.Core.Members;
 using Kv.Client.Core.Messages;
 
-namespace Kv.Client.Core;
+namespace Kv.Client.Core.Watches;
 
 /// <summary>One stream of a watch. It ends when the client leaves its member.</summary>
 internal sealed class OpenWatch : IDisposable

@@ -1,6 +1,9 @@
+using Kv.Client.Core.Calls;
+using Kv.Client.Core.Host;
+using Kv.Client.Core.Keys;
 using Kv.Client.Core.Messages;
 
-namespace Kv.Client.Core;
+namespace Kv.Client.Core.Watches;
 
 /// <summary>The failures after which a <see cref="StateWatch"/> reads its keys again. Each value includes
 /// the earlier ones.</summary>

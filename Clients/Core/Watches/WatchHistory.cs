@@ -1,6 +1,6 @@
 using Kv.Client.Core.Messages;
 
-namespace Kv.Client.Core;
+namespace Kv.Client.Core.Watches;
 
 /// <summary>Records what a watch has seen, and decides for all clients whether a cluster still has that
 /// history. After a restore, a watch that simply resumed would keep undone changes and skip new

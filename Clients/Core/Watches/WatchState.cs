@@ -1,6 +1,6 @@
 using Kv.Client.Core.Messages;
 
-namespace Kv.Client.Core;
+namespace Kv.Client.Core.Watches;
 
 internal enum WatchStep
 {

@@ -1,6 +1,8 @@
+using Kv.Client.Core.Calls;
+using Kv.Client.Core.Host;
 using Kv.Client.Core.Messages;
 
-namespace Kv.Client.Core;
+namespace Kv.Client.Core.Watches;
 
 /// <summary>A watch that outlives its connection: it resumes after the last event, on another member if
 /// necessary. A slow reader holds up only its own stream.</summary>

@@ -66,7 +66,7 @@ internal sealed class DiffCommand : CtlCommand
     private static async Task<Dictionary<ByteString, KeyValue>> ReadAsync(Connection connection, string prefix, long revision)
     {
         var pager = new RangePager(
-            connection.Core, KeyBytes.PrefixRange(KvText.Encode(prefix)) with { Revision = revision });
+            connection.Core, KeyRanges.OfPrefix(KvText.Encode(prefix)) with { Revision = revision });
         return (await pager.ReadAllAsync(CancellationToken.None)).Select(Wire.ToWire).ToDictionary(
             pair => pair.Key);
     }

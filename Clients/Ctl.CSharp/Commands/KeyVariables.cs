@@ -126,7 +126,7 @@ internal sealed class KeyVariables(ClusterClient client, string separator, bool 
 
     private async IAsyncEnumerable<KeyValue[]> ReadRowsAsync(byte[] prefix)
     {
-        var range = KeyBytes.PrefixRange(prefix) with { Key = [.. prefix, 0], Revision = _revision };
+        var range = KeyRanges.OfPrefix(prefix) with { Key = [.. prefix, 0], Revision = _revision };
         var pager = new RangePager(client, range);
         while (await pager.NextAsync(CancellationToken.None) is { } page)
         {

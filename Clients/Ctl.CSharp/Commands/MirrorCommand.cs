@@ -128,7 +128,7 @@ internal sealed class MirrorCommand : CtlCommand
     /// <summary>Copies all keys as they are at one revision, and returns that revision.</summary>
     private async Task<long> CopyAsync(Invocation run, Connection source, Connection destination)
     {
-        var pager = new RangePager(source.Core, KeyBytes.PrefixRange(KvText.Encode(run.Get(_prefix))));
+        var pager = new RangePager(source.Core, KeyRanges.OfPrefix(KvText.Encode(run.Get(_prefix))));
         while (await pager.NextAsync(CancellationToken.None) is { } page)
         {
             await WriteAsync(
@@ -143,7 +143,7 @@ internal sealed class MirrorCommand : CtlCommand
     /// <summary>Copies changes. Those of one revision are one transaction at the destination, unless it would be too large.</summary>
     private async Task FollowAsync(Invocation run, Connection source, Connection destination, long revision)
     {
-        var request = KeyBytes.PrefixRange(KvText.Encode(run.Get(_prefix))).ToWatch(revision);
+        var request = KeyRanges.OfPrefix(KvText.Encode(run.Get(_prefix))).ToWatch(revision);
         using var watch = new WatchStream(source.Core, request, CancellationToken.None, _history);
         while (true)
         {

@@ -28,7 +28,7 @@ internal abstract class SecurityCommand(string name, string help, string usage =
         var selection = KeyRange.WithoutStar(text);
         var key = KvText.Encode(selection.Name);
         var isPrefix = run.Get(prefix) || selection.Form == SelectionForm.Folder;
-        return isPrefix ? KeyBytes.PrefixRange(key) : new() { Key = key };
+        return isPrefix ? KeyRanges.OfPrefix(key) : new() { Key = key };
     }
 
     /// <summary>Prints a line with tabs for each row, a table, or an array in JSON.</summary>

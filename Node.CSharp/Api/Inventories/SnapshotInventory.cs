@@ -9,7 +9,7 @@ using Kv.Core.Secrets;
 using Kv.Node.Platform;
 using Kv.Node.Storage;
 using Kv.Node.Storage.EtcdFile;
-using SecretValues = Kv.Client.Core.SecretValues;
+using SecretValues = Kv.Client.Core.Secrets.SecretValues;
 
 namespace Kv.Node.Api.Inventories;
 

@@ -1,4 +1,5 @@
-using Kv.Client.Core;
+using Kv.Client.Core.Keys;
+using Kv.Client.Core.Tasks;
 using Kv.Core.Apply;
 using Kv.Node.Diagnostics;
 using Kv.Node.Storage.Values;

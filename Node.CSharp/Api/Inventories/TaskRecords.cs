@@ -1,5 +1,7 @@
 using System.Text;
-using Kv.Client.Core;
+using Kv.Client.Core.Keys;
+using Kv.Client.Core.Tasks;
+using Kv.Client.Core.Text;
 using Kv.Common.Recovery;
 using Kv.Core.Apply;
 using Kv.Node.Storage.Values;

@@ -1,5 +1,7 @@
-using Kv.Client.Core;
+using Kv.Client.Core.Keys;
+using Kv.Client.Core.Locks;
 using Kv.Client.Core.Messages;
+using Kv.Client.Core.Tasks;
 using Kv.Core.Apply;
 using Kv.Core.Mvcc;
 using Kv.Node.Protocol;

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text;
-using Kv.Client.Core;
+using Kv.Client.Core.Security;
+using Kv.Client.Core.Text;
 using Kv.Client.Transport;
 using Kv.Common.Protos.Security;
 

@@ -2,7 +2,8 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Google.Protobuf;
-using Kv.Client.Core;
+using Kv.Client.Core.Members;
+using Kv.Client.Core.Text;
 using Kv.Common.Protos.Security;
 
 namespace Kv.Node.Api.Security;

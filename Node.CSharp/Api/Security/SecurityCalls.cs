@@ -11,7 +11,7 @@ using Kv.Node.Engine.Replication;
 using Kv.Node.Options;
 using Kv.Node.Platform;
 using Kv.Node.Protocol;
-using KeyBytes = Kv.Client.Core.KeyBytes;
+using KeyBytes = Kv.Client.Core.Text.KeyBytes;
 
 namespace Kv.Node.Api.Security;
 

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Grpc.Core;
-using Kv.Client.Core;
+using Kv.Client.Core.Changes;
+using Kv.Client.Core.Host;
 using Kv.Node.Api.Auth;
 using Kv.Node.Api.Grpc;
 using Kv.Node.Api.Http;

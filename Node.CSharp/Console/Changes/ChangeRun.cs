@@ -1,6 +1,12 @@
 using System.Globalization;
-using Kv.Client.Core;
+using Kv.Client.Core.Calls;
+using Kv.Client.Core.Changes;
+using Kv.Client.Core.Host;
+using Kv.Client.Core.Keys;
 using Kv.Client.Core.Messages;
+using Kv.Client.Core.Secrets;
+using Kv.Client.Core.Tasks;
+using Kv.Client.Core.Text;
 
 namespace Kv.Node.Console.Changes;
 
@@ -187,7 +193,7 @@ internal sealed class ChangeRun : IDisposable
     private Task<KeyRemoval> PlanRemovalAsync(long revision)
     {
         _link.LimitsReads = false;
-        var intent = new RemoveIntent(KeyBytes.PrefixRange(Required(_order.Key))) { IsReviewed = true };
+        var intent = new RemoveIntent(KeyRanges.OfPrefix(Required(_order.Key))) { IsReviewed = true };
         return new ChangePlanner(_client, _call, revision).PlanRemovalAsync(intent);
     }
 
@@ -235,7 +241,7 @@ internal sealed class ChangeRun : IDisposable
     };
 
     private RangeRequest ReadFolder() =>
-        KeyBytes.PrefixRange(_order.Key ?? throw Invalid("a key is missing"));
+        KeyRanges.OfPrefix(_order.Key ?? throw Invalid("a key is missing"));
 
     private long ReadRevision() =>
         _order.Revision > 0 ? _order.Revision : throw Invalid("a revision is missing");

@@ -1,7 +1,10 @@
 using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
-using Kv.Client.Core;
+using Kv.Client.Core.Changes;
+using Kv.Client.Core.Host;
+using Kv.Client.Core.Keys;
+using Kv.Client.Core.Text;
 
 namespace Kv.Node.Console.Changes;
 

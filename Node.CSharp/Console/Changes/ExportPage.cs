@@ -1,5 +1,9 @@
-using Kv.Client.Core;
+using Kv.Client.Core.Calls;
+using Kv.Client.Core.Changes;
+using Kv.Client.Core.Keys;
 using Kv.Client.Core.Messages;
+using Kv.Client.Core.Secrets;
+using Kv.Client.Core.Text;
 using Kv.Node.Engine.Replication;
 
 namespace Kv.Node.Console.Changes;

@@ -1,4 +1,4 @@
-using Kv.Client.Core;
+using Kv.Client.Core.Changes;
 using Kv.Core.Apply;
 using Kv.Core.Changes;
 using Kv.Core.Mvcc;

@@ -1,14 +1,17 @@
 using System.Security.Cryptography.X509Certificates;
 using Google.Protobuf;
 using Grpc.Core;
-using Kv.Client.Core;
+using Kv.Client.Core.Calls;
+using Kv.Client.Core.Changes;
+using Kv.Client.Core.Host;
+using Kv.Client.Core.Members;
 using Kv.Client.Core.Messages;
 using Kv.Client.Transport;
 using Kv.Node.Api.Auth;
 using Kv.Node.Api.Grpc;
 using Kv.Node.Api.Json;
 using Kv.Node.Protocol;
-using Attempt = Kv.Client.Core.Attempt;
+using Attempt = Kv.Client.Core.Host.Attempt;
 
 namespace Kv.Node.Console.Changes;
 
@@ -40,7 +43,7 @@ internal sealed class LocalLink(RpcCatalog rpcs, RpcGate gate, HttpContext conte
 
     public TimeSpan Silence => TimeSpan.Zero;
 
-    public async Task<T> CallAsync<T>(IRequest<T> request, Attempt attempt)
+    public async Task<T> CallAsync<T>(ApiRequest<T> request, Attempt attempt)
         where T : Response
     {
         Response response = request switch

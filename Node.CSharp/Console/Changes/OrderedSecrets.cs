@@ -1,5 +1,8 @@
-using Kv.Client.Core;
+using Kv.Client.Core.Changes;
+using Kv.Client.Core.Host;
 using Kv.Client.Core.Messages;
+using Kv.Client.Core.Secrets;
+using Kv.Client.Core.Text;
 
 namespace Kv.Node.Console.Changes;
 

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text;
 using System.Text.Json;
-using Kv.Client.Core;
+using Kv.Client.Core.Secrets;
 using Kv.Common.Options;
 using Kv.Common.Platform;
 using Kv.Core.Mvcc;

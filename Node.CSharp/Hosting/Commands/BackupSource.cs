@@ -1,5 +1,5 @@
 using System.Text.Json;
-using Kv.Client.Core;
+using Kv.Client.Core.Secrets;
 using Kv.Common.Options;
 using Kv.Common.Platform;
 using Kv.Common.Recovery;

@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using Kv.Client;
-using Kv.Client.Core;
+using Kv.Client.Core.Host;
+using Kv.Client.Core.Secrets;
 using Kv.Client.Transport;
 using Kv.Common.Options;
 using Kv.Common.Platform;

@@ -46,7 +46,7 @@ internal sealed class V3Registry(DiscoveryOptions options) : IRegistry
 
     public async Task WaitAsync(ulong revision, CancellationToken token)
     {
-        var request = Client.Core.KeyBytes.PrefixRange(Bytes("/members/").ToByteArray())
+        var request = Client.Core.KeyRanges.OfPrefix(Bytes("/members/").ToByteArray())
             .ToWatch((long)revision + 1);
         // The caller limits the retries.
         using var watch = new Client.Core.WatchStream(_connection.Core, request, token)

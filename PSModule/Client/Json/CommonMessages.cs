@@ -15,11 +15,6 @@ internal sealed class EmptyRequest
 
 internal sealed record WatchRequest([property: JsonProperty("create_request")] WatchCreateRequest Create);
 
-internal sealed class LeaseTimeToLiveRequest : LeaseRequest
-{
-    public bool Keys { get; set; }
-}
-
 internal sealed class LeaseDetails : LeaseResponse
 {
     [JsonProperty("grantedTTL")]
@@ -32,6 +27,15 @@ internal sealed class LeaseListResponse : Response
 {
     public LeaseResponse[] Leases { get; set; } = [];
 }
+
+internal sealed class QueueListResponse : Response
+{
+    public QueueName[] Queues { get; set; } = [];
+
+    public bool IsWhole { get; set; }
+}
+
+internal sealed record QueueName(byte[] Name);
 
 /// <summary>One line of a streamed response: a result or an error.</summary>
 internal sealed class StreamMessage<T>

@@ -20,6 +20,7 @@ internal sealed class GatewayNames : DefaultContractResolver
     protected override JsonProperty CreateProperty(MemberInfo member, MemberSerialization memberSerialization)
     {
         var property = base.CreateProperty(member, memberSerialization);
+        property.Ignored |= property.PropertyType == typeof(Route);
         if (member.DeclaringType.Namespace != typeof(Response).Namespace)
         {
             return property;

@@ -1,4 +1,4 @@
-// The messages of /v3/maintenance, /v3/kv/compaction and /kv/backup.
+// The responses of /v3/maintenance and /kv/backup.
 
 using System;
 using Newtonsoft.Json;
@@ -13,9 +13,6 @@ internal sealed class AlarmResponse : Response
     public AlarmMember[] Alarms { get; set; } = [];
 }
 
-/// <summary>For hashkv. Revision 0 means the newest.</summary>
-internal sealed record HashKvRequest(long Revision);
-
 /// <summary>The response of hashkv. etcd before 3.6 does not report the hashed revision.</summary>
 internal sealed class HashKvResponse : Response
 {
@@ -27,14 +24,6 @@ internal sealed class HashKvResponse : Response
     [JsonProperty("hash_revision")]
     public long HashRevision { get; set; }
 }
-
-/// <summary>For transfer-leadership.</summary>
-internal sealed record MoveLeaderRequest([property: JsonProperty("targetID")] ulong TargetId);
-
-internal sealed record CompactionRequest(long Revision, bool Physical);
-
-/// <summary>etcd and earlier releases ignore the field.</summary>
-internal sealed record StatusQuery(bool History);
 
 internal sealed class StatusResponse : MemberStatus
 {

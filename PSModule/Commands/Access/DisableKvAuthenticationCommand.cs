@@ -9,5 +9,5 @@ namespace Kv.PowerShell.Commands;
 public sealed class DisableKvAuthenticationCommand : KvClusterCommandBase
 {
     private protected override void Act() =>
-        ConfirmAndSend(Used.ToString(), "Disable authentication", "/v3/auth/disable", EmptyRequest.Instance);
+        ConfirmAndSend(Used.ToString(), "Disable authentication", new AuthDisableRequest());
 }

@@ -9,5 +9,5 @@ namespace Kv.PowerShell.Commands;
 public sealed class EnableKvAuthenticationCommand : KvClusterCommandBase
 {
     private protected override void Act() =>
-        ConfirmAndSend(Used.ToString(), "Enable authentication", "/v3/auth/enable", EmptyRequest.Instance);
+        ConfirmAndSend(Used.ToString(), "Enable authentication", new AuthEnableRequest());
 }

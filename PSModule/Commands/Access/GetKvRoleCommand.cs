@@ -26,11 +26,11 @@ public sealed class GetKvRoleCommand : KvReadCommandBase
         ForEach(Name, name => ForEach(IsPiped(nameof(Name)) && !IsPipedPattern(name, () => All().Contains(name)) ? [name] : NamePatterns.Expand(name, All), Read));
 
     private string[] All() =>
-        Send(static (client, call) => client.AuthReadAsync("role/list", EmptyRequest.Instance, call)).Roles;
+        Send(static (client, call) => client.SendAsync(new RoleListRequest(), call)).Roles;
 
     private void Read(string name)
     {
-        var answer = Send((client, call) => client.AuthReadAsync("role/get", new RoleRequest(name), call));
+        var answer = Send((client, call) => client.SendAsync(new RoleGetRequest(name), call));
         WriteObject(new KvRole(name, answer.Permissions));
     }
 }

@@ -26,12 +26,11 @@ public sealed class GetKvUserCommand : KvReadCommandBase
         ForEach(Name, name => ForEach(IsPiped(nameof(Name)) && !IsPipedPattern(name, () => All().Contains(name)) ? [name] : NamePatterns.Expand(name, All), Read));
 
     private string[] All() =>
-        Send(static (client, call) => client.AuthReadAsync("user/list", EmptyRequest.Instance, call)).Users;
+        Send(static (client, call) => client.SendAsync(new UserListRequest(), call)).Users;
 
     private void Read(string name)
     {
-        var request = new UserRequest { Name = name };
-        var answer = Send((client, call) => client.AuthReadAsync("user/get", request, call));
+        var answer = Send((client, call) => client.SendAsync(new UserGetRequest(name), call));
         WriteObject(new KvUser(name, answer.Roles));
     }
 }

@@ -35,8 +35,8 @@ public sealed class GrantKvPermissionCommand : PermissionCommandBase
             Key = keys.Start,
             RangeEnd = keys.End,
         };
-        var request = new RoleNameRequest(role, permission);
+        var request = new RoleGrantRequest(role, permission);
         ConfirmAndSend(
-            $"role '{role}'", $"Grant {access} on {keys.Description}", "/v3/auth/role/grant", request);
+            $"role '{role}'", $"Grant {access} on {keys.Description}", request);
     }
 }

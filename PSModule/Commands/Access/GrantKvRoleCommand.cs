@@ -9,5 +9,5 @@ namespace Kv.PowerShell.Commands;
 public sealed class GrantKvRoleCommand : RoleGrantCommandBase
 {
     private protected override void Change(string user, string role) => ConfirmAndSend(
-        $"user '{user}'", $"Grant role '{role}'", "/v3/auth/user/grant", new UserGrantRequest(user, role));
+        $"user '{user}'", $"Grant role '{role}'", new UserGrantRequest(user, role));
 }

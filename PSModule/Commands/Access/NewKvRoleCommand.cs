@@ -20,7 +20,7 @@ public sealed class NewKvRoleCommand : KvConnectedCommandBase
     private protected override void ProcessItem() => ForEach(Name, name =>
     {
         AccessPolicy.RequireName(name);
-        if (ConfirmAndSend($"role '{name}'", "Add", "/v3/auth/role/add", new RoleNameRequest(name)))
+        if (ConfirmAndSend($"role '{name}'", "Add", new RoleAddRequest(name)))
         {
             WriteObject(new KvRole(name, []));
         }

@@ -56,13 +56,12 @@ public sealed class NewKvUserCommand : KvConnectedCommandBase
                 + "$false. Specify -Password or -Credential instead.");
         }
 
-        var request = new UserRequest
+        var request = new UserAddRequest(name)
         {
-            Name = name,
             Password = NoPassword ? null : new NetworkCredential(string.Empty, password).Password,
             Options = NoPassword ? new(NoPassword: true) : null,
         };
-        if (ConfirmAndSend($"user '{name}'", "Add", "/v3/auth/user/add", request))
+        if (ConfirmAndSend($"user '{name}'", "Add", request))
         {
             WriteObject(new KvUser(name, []));
         }

@@ -19,5 +19,5 @@ public sealed class RemoveKvRoleCommand : KvConnectedCommandBase
     private protected override bool FollowsInput => true;
 
     private protected override void ProcessItem() => ForEach(Name, name =>
-        ConfirmAndSend($"role '{name}'", "Remove", "/v3/auth/role/delete", new RoleRequest(name)));
+        ConfirmAndSend($"role '{name}'", "Remove", new RoleDeleteRequest(name)));
 }

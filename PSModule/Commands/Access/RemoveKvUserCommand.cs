@@ -19,5 +19,5 @@ public sealed class RemoveKvUserCommand : KvConnectedCommandBase
     private protected override bool FollowsInput => true;
 
     private protected override void ProcessItem() => ForEach(Name, name =>
-        ConfirmAndSend($"user '{name}'", "Remove", "/v3/auth/user/delete", new UserRequest { Name = name }));
+        ConfirmAndSend($"user '{name}'", "Remove", new UserDeleteRequest(name)));
 }

@@ -13,6 +13,5 @@ public sealed class RevokeKvPermissionCommand : PermissionCommandBase
     private protected override void Change(string role, KeyRange keys) => ConfirmAndSend(
         $"role '{role}'",
         $"Revoke the permission on {keys.Description}",
-        "/v3/auth/role/revoke",
-        new RoleRequest(role, keys.Start, keys.End));
+        new RoleRevokeRequest(role, keys.Start, keys.End));
 }

@@ -14,7 +14,7 @@ public sealed class RevokeKvRoleCommand : RoleGrantCommandBase
 
     private protected override void Change(string user, string role)
     {
-        var request = new UserRequest { Name = user, Role = role };
-        ConfirmAndSend($"user '{user}'", $"Revoke role '{role}'", "/v3/auth/user/revoke", request);
+        var request = new UserRevokeRequest(user, role);
+        ConfirmAndSend($"user '{user}'", $"Revoke role '{role}'", request);
     }
 }

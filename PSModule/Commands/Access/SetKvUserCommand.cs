@@ -66,8 +66,8 @@ public sealed class SetKvUserCommand : KvConnectedCommandBase
     {
         try
         {
-            var request = new UserRequest { Name = name, Password = password, MustTakeEffect = true };
-            ConfirmAndSend($"user '{name}'", "Change the password", "/v3/auth/user/changepw", request);
+            var request = new UserPasswordRequest(name, password, MustTakeEffect: true);
+            ConfirmAndSend($"user '{name}'", "Change the password", request);
         }
         catch (KvException failure) when (failure.ErrorId == KvErrorId.PermissionDenied)
         {

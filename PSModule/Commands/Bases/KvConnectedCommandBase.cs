@@ -256,14 +256,14 @@ public abstract class KvConnectedCommandBase : KvCommandBase
     });
 
     /// <summary>Asks for confirmation, and then sends a change. Returns false if the user declines.</summary>
-    private protected bool ConfirmAndSend(string target, string action, string path, object request)
+    private protected bool ConfirmAndSend(string target, string action, ApiRequest<Response> request)
     {
         if (!ShouldProcess(target, action))
         {
             return false;
         }
 
-        Send((client, call) => client.SendAsync<Response>(path, request, isRepeatable: false, call));
+        Send((client, call) => client.SendAsync(request, call));
         return true;
     }
 

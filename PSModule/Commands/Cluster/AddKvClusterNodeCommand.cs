@@ -51,7 +51,7 @@ public sealed class AddKvClusterNodeCommand : LocalClusterCommandBase
         try
         {
             var request = new MemberAddRequest([node.PeerUrl], Learner);
-            members.Change("Adding a node", TimeoutSec, (client, call) => client.MemberAddAsync(request, call));
+            members.Change("Adding a node", TimeoutSec, (client, call) => client.SendAsync(request, call));
         }
         catch
         {

@@ -1,6 +1,7 @@
 using System;
 using System.Linq;
 using System.Management.Automation;
+using Kv.PowerShell.Client.Json;
 using Kv.PowerShell.Errors;
 using Kv.PowerShell.Local;
 using Kv.PowerShell.Model;
@@ -58,7 +59,7 @@ public sealed class RemoveKvNodeCommand : NodeSelectionCommandBase
                 members.Change(
                     "Removing a node",
                     TimeoutSec,
-                    (client, call) => client.ChangeMemberAsync("remove", new(member.Id), call));
+                    (client, call) => client.SendAsync(new MemberRemoveRequest(member.Id), call));
             }
         }
 

@@ -104,12 +104,12 @@ public sealed class KvLeaseCompleter : NameCompleterBase
 public sealed class KvUserCompleter : NameCompleterBase
 {
     private protected override async Task<string[]> NamesAsync(KvClient client, string start, KvCall call) =>
-        (await client.AuthReadAsync("user/list", EmptyRequest.Instance, call).ConfigureAwait(false)).Users;
+        (await client.SendAsync(new UserListRequest(), call).ConfigureAwait(false)).Users;
 }
 
 /// <summary>Completes names of roles.</summary>
 public sealed class KvRoleCompleter : NameCompleterBase
 {
     private protected override async Task<string[]> NamesAsync(KvClient client, string start, KvCall call) =>
-        (await client.AuthReadAsync("role/list", EmptyRequest.Instance, call).ConfigureAwait(false)).Roles;
+        (await client.SendAsync(new RoleListRequest(), call).ConfigureAwait(false)).Roles;
 }

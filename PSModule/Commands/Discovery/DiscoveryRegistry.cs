@@ -22,7 +22,7 @@ internal sealed class DiscoveryRegistry(HttpConnections http)
     /// <exception cref="KvException">The server refused the request or is not a discovery registry.</exception>
     public async Task<KvDiscoveryToken> NewTokenAsync(Uri registry, int size, CancellationToken token)
     {
-        var uri = new Uri(registry, string.Format(CultureInfo.InvariantCulture, "/new?size={0}", size));
+        var uri = new Uri(registry, Page.NewDiscoveryToken(size).Path);
         var (status, text) = await http.GetAsync(uri, token).ConfigureAwait(false);
         text = text.Trim();
         return status == 200 && Uri.TryCreate(text, UriKind.Absolute, out _)

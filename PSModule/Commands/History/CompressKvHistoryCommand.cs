@@ -1,5 +1,6 @@
 using System.Management.Automation;
 using Kv.PowerShell.Client;
+using Kv.PowerShell.Client.Json;
 
 namespace Kv.PowerShell.Commands;
 
@@ -33,7 +34,7 @@ public sealed class CompressKvHistoryCommand : KvConnectedCommandBase
         var revision = ParameterSetName == "Keep" ? Send(static (client, call) => client.RevisionAsync(call)) - Keep : Revision;
         if (revision > 0 && ShouldProcess(System.FormattableString.Invariant($"history before revision {revision}"), "Compact"))
         {
-            Send((client, call) => client.CompactAsync(revision, Physical, call));
+            Send((client, call) => client.SendAsync(new CompactionRequest(revision, Physical), call));
         }
     });
 }

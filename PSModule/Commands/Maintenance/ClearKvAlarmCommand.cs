@@ -1,4 +1,5 @@
 using System.Management.Automation;
+using Kv.PowerShell.Client.Json;
 using Kv.PowerShell.Model;
 
 namespace Kv.PowerShell.Commands;
@@ -17,8 +18,8 @@ public sealed class ClearKvAlarmCommand : KvConnectedCommandBase
 
     private protected override void ProcessItem() => ForEach(InputObject ?? All(), alarm =>
     {
-        var request = new { Action = "DEACTIVATE", MemberID = alarm.MemberId, Alarm = alarm.Type };
-        ConfirmAndSend(alarm.ToString(), "Clear", "/v3/maintenance/alarm", request);
+        var request = new AlarmClearRequest(alarm.MemberId, alarm.Type);
+        ConfirmAndSend(alarm.ToString(), "Clear", request);
     });
 
     private KvAlarm[] All() => EndOnFailure(Used, () => Send(GetKvAlarmCommand.ReadAsync));

@@ -2,6 +2,7 @@ using System;
 using System.Management.Automation;
 using System.Threading.Tasks;
 using Kv.PowerShell.Client;
+using Kv.PowerShell.Client.Json;
 using Kv.PowerShell.Model;
 
 namespace Kv.PowerShell.Commands;
@@ -15,7 +16,7 @@ public sealed class GetKvAlarmCommand : KvClusterCommandBase
 
     internal static async Task<KvAlarm[]> ReadAsync(KvClient client, KvCall call)
     {
-        var alarms = (await client.AlarmListAsync(call).ConfigureAwait(false)).Alarms;
+        var alarms = (await client.SendAsync(new AlarmListRequest(), call).ConfigureAwait(false)).Alarms;
         return alarms.Length == 0
             ? []
             : KvAlarm.From(alarms, (await client.MemberListAsync(call).ConfigureAwait(false)).Members);

@@ -46,7 +46,7 @@ public sealed class GetKvClusterStatusCommand : KvClusterCommandBase
         // Only this member is known to respond, and a cluster without a backup must not wait for the others.
         try
         {
-            var (code, _) = await client.GetAsync(client.Current, "/kv/backup", call).ConfigureAwait(false);
+            var (code, _) = await client.GetAsync(client.Current, Page.Backup, call).ConfigureAwait(false);
             return code == (int)HttpStatusCode.OK
                 ? await GetKvBackupCommand.ReadAsync(client, call).ConfigureAwait(false)
                 : null;

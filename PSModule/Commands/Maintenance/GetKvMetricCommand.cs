@@ -40,10 +40,8 @@ public sealed class GetKvMetricCommand : KvReadCommandBase
 
     private static async Task<string> ReadAsync(KvClient client, KvEndpoint endpoint, KvCall call)
     {
-        var (status, text) = await client.GetAsync(endpoint, "/metrics", call).ConfigureAwait(false);
-        return status == Ok ? text : throw new KvProtocolException($"{endpoint.Text} returned HTTP {status} for /metrics.")
-        {
-            Endpoint = endpoint.Text,
-        };
+        var (status, text) = await client.GetAsync(endpoint, Page.Metrics, call).ConfigureAwait(false);
+        var failure = $"{endpoint.Text} returned HTTP {status} for {Page.Metrics.Path}.";
+        return status == Ok ? text : throw new KvProtocolException(failure) { Endpoint = endpoint.Text };
     }
 }

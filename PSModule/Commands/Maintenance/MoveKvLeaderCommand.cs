@@ -1,6 +1,7 @@
 using System.Linq;
 using System.Management.Automation;
 using Kv.PowerShell.Client;
+using Kv.PowerShell.Client.Json;
 using Kv.PowerShell.Errors;
 using Kv.PowerShell.Model;
 
@@ -19,7 +20,8 @@ public sealed class MoveKvLeaderCommand : MemberSelectionCommandBase
                 KvErrorId.NoLeader, ErrorCategory.ResourceUnavailable, "The cluster has no leader that could transfer its leadership.");
         if (leader.Id != member.Id && ShouldProcess($"{member} ({member.HexId})", $"Transfer leadership from {leader}"))
         {
-            Send((client, call) => MemberSurvey.AtAsync(leader, e => client.MoveLeaderAsync(e, member.Id, call)));
+            var request = new MoveLeaderRequest(member.Id);
+            Send((client, call) => MemberSurvey.AtAsync(leader, e => client.SendToAsync(e, request, call)));
         }
 
         if (PassThru)

@@ -2,6 +2,7 @@ using System.Collections.Generic;
 using System.Linq;
 using System.Management.Automation;
 using Kv.PowerShell.Client;
+using Kv.PowerShell.Client.Json;
 using Kv.PowerShell.Model;
 
 namespace Kv.PowerShell.Commands;
@@ -38,7 +39,8 @@ public sealed class OptimizeKvStorageCommand : MemberSelectionCommandBase
                 return;
             }
 
-            Send((client, call) => MemberSurvey.AtAsync(member, e => client.DefragmentAsync(e, call)));
+            var request = new DefragmentRequest();
+            Send((client, call) => MemberSurvey.AtAsync(member, e => client.SendToAsync(e, request, call)));
             if (PassThru)
             {
                 WriteObject(member);

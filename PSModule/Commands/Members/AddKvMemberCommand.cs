@@ -30,7 +30,7 @@ public sealed class AddKvMemberCommand : KvConnectedCommandBase
         Try(target, () =>
         {
             var request = new MemberAddRequest(PeerUrl, Learner);
-            WriteObject(new KvMember(Send((client, call) => client.MemberAddAsync(request, call)).Member)
+            WriteObject(new KvMember(Send((client, call) => client.SendAsync(request, call)).Member)
             {
                 Status = KvMemberStatus.NotStarted,
             });

@@ -2,6 +2,7 @@ using System;
 using System.IO;
 using System.Linq;
 using System.Management.Automation;
+using Kv.PowerShell.Client.Json;
 using Kv.PowerShell.Errors;
 using Kv.PowerShell.Local;
 using Kv.PowerShell.Model;
@@ -18,7 +19,7 @@ public sealed class RemoveKvMemberCommand : MemberSelectionCommandBase
     {
         if (ShouldProcess($"{member} ({member.HexId})", "Remove from the cluster"))
         {
-            Send((client, call) => client.ChangeMemberAsync("remove", new(member.Id), call));
+            Send((client, call) => client.SendAsync(new MemberRemoveRequest(member.Id), call));
             MarkLocalNode(member);
             if (PassThru)
             {

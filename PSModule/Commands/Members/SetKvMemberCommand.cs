@@ -39,19 +39,19 @@ public sealed class SetKvMemberCommand : MemberSelectionCommandBase
     {
         if (PeerUrl is not null && ShouldProcess(member.ToString(), $"Set peer URLs to {string.Join(", ", PeerUrl)}"))
         {
-            Change("update", new(member.Id, PeerUrl));
+            Change(member, new MemberUpdateRequest(member.Id, PeerUrl));
         }
 
         if (Promote && ShouldProcess(member.ToString(), "Promote"))
         {
-            Change("promote", new(member.Id));
+            Change(member, new MemberPromoteRequest(member.Id));
         }
     }
 
-    private void Change(string verb, MemberChangeRequest request)
+    private void Change(KvMember member, ApiRequest<MemberListResponse> request)
     {
-        var members = Send((client, call) => client.ChangeMemberAsync(verb, request, call)).Members;
-        if (PassThru && members.FirstOrDefault(m => m.Id == request.Id) is { } changed)
+        var members = Send((client, call) => client.SendAsync(request, call)).Members;
+        if (PassThru && members.FirstOrDefault(m => m.Id == member.Id) is { } changed)
         {
             WriteObject(new KvMember(changed));
         }

@@ -32,7 +32,7 @@ internal sealed class SourceKeys(string source, string destination, string separ
         return new(source, [.. Lists(entries), .. entries]);
 
         Task<List<KeyValue>> ReadRowsAsync() =>
-            new RangePager(client, KeyBytes.PrefixRange(KvText.Encode(source)))
+            new RangePager(client, KeyRanges.OfPrefix(KvText.Encode(source)))
                 .ReadAllAsync(call, row => (IncludesLeased || row.Lease == 0) && !OwnKeys.Contains(row));
     }
 

@@ -1,5 +1,4 @@
 using Grpc.Core;
-using Kv.Client.Core;
 using Kv.Client.Core.Messages;
 using Kv.Client.Transport;
 using NSubstitute;
@@ -111,7 +110,7 @@ public sealed class SecretTests(SharedServer server)
             errors.OfType<KvException>(), one => Assert.Equal(StatusCode.FailedPrecondition, one.StatusCode));
         Assert.Null(await TrySendAsync(new RangeRequest { Key = [1] }));
 
-        Task<Exception?> TrySendAsync<T>(IRequest<T> request)
+        Task<Exception?> TrySendAsync<T>(ApiRequest<T> request)
             where T : Response => Record.ExceptionAsync(() => connection.Core.RunAsync(
             async (member, attempt) =>
             {

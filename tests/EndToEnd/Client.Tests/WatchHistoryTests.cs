@@ -1,6 +1,6 @@
 using System.Text;
-using Kv.Client.Core;
 using Kv.Client.Core.Messages;
+using Kv.Client.Core.Watches;
 
 namespace Kv.Client.Tests;
 

@@ -1,6 +1,6 @@
 using Harness;
 using Kv.Client;
-using Kv.Client.Core;
+using Kv.Client.Core.Leases;
 using Kv.Client.Transport;
 using Kv.Ctl.Connecting;
 using Kv.Ctl.Tests.Comparison;

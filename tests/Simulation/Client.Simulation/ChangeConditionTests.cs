@@ -1,4 +1,5 @@
-using Kv.Client.Core;
+using Kv.Client.Core.Changes;
+using Kv.Client.Core.Keys;
 using Kv.Client.Core.Messages;
 using Xunit;
 
@@ -30,7 +31,7 @@ public sealed class ChangeConditionTests
         {
             State[] states = [.. Enumerable.Range(0, Keys).Select(at => (State)((number >> (2 * at)) & 3))];
             var rows = Rows(states, changed: -1);
-            var compared = new ComparedKeys([KeyBytes.PrefixRange([1])], [], rows, Planned, IsCompared);
+            var compared = new ComparedKeys([KeyRanges.OfPrefix([1])], [], rows, Planned, IsCompared);
             var (txn, counts) = new KeyChange([]) { Compared = compared }.ToRequest(isForKv);
             Assert.True(Hold(txn, counts, rows), $"unchanged: {string.Join(' ', states)}");
             for (var at = 0; at < Keys; at++)

@@ -2,7 +2,7 @@ using System;
 using Cronos;
 using TimeZoneConverter;
 
-namespace Kv.Client.Core;
+namespace Kv.Client.Core.Tasks;
 
 /// <summary>The only code that uses the libraries for cron expressions and time zones. The module loads it
 /// in a separate context, so its signatures have only types of .NET.</summary>

@@ -1,6 +1,7 @@
 using Harness;
-using Kv.Client.Core;
 using Kv.Client.Core.Messages;
+using Kv.Client.Core.Security;
+using Kv.Client.Core.Text;
 using Kv.PowerShell.Access;
 using Kv.PowerShell.Client;
 using Kv.PowerShell.Model;

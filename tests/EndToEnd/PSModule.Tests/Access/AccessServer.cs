@@ -3,7 +3,7 @@ using System.Net;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Harness;
-using Kv.Client.Core;
+using Kv.Client.Core.Text;
 using PSModule.Tests.Hosting;
 
 namespace PSModule.Tests.Access;

@@ -1,5 +1,5 @@
-using Kv.Client.Core;
 using Kv.Client.Core.Messages;
+using Kv.Client.Core.Security;
 
 namespace PSModule.Tests.Access;
 

@@ -1,4 +1,4 @@
-using Kv.Client.Core;
+using Kv.Client.Core.Host;
 using Kv.PowerShell.Client;
 using PSModule.Tests.Hosting;
 

@@ -1,6 +1,6 @@
 // Tests the limits of leases, and their renewal with a fake server.
 
-using Kv.Client.Core;
+using Kv.Client.Core.Leases;
 using Kv.PowerShell.Client;
 using PSModule.Tests.Hosting;
 

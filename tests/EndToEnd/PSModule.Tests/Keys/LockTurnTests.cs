@@ -1,5 +1,6 @@
 using Harness;
-using Kv.Client.Core;
+using Kv.Client.Core.Host;
+using Kv.Client.Core.Locks;
 using Kv.PowerShell.Client;
 using Kv.PowerShell.Errors;
 using PSModule.Tests.Hosting;

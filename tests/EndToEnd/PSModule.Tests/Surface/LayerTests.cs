@@ -32,6 +32,17 @@ public sealed partial class LayerTests
         orderby name
         select name);
 
+    [Fact]
+    public void No_cmdlet_contains_a_path_of_the_API() => Assert.Empty(
+        from file in Directory.GetFiles(Path.Combine(Root, "Commands"), "*.cs", SearchOption.AllDirectories)
+        from Match path in ApiPath().Matches(File.ReadAllText(file))
+        select $"{Path.GetRelativePath(Root, file)} has {path.Value}");
+
+    [GeneratedRegex("""
+        "/?(v[23]/|kv/|console/|new\?)|"/(health|livez|metrics|readyz|version)
+        """)]
+    private static partial Regex ApiPath();
+
     [GeneratedRegex(@"\bKv\.PowerShell\.(\w+)")]
     private static partial Regex NamespaceOfOurs();
 }

@@ -1,7 +1,7 @@
 // Tests the conversion of selections to byte ranges.
 
 using System.Text;
-using Kv.Client.Core;
+using Kv.Client.Core.Text;
 using Kv.PowerShell.Client;
 
 namespace PSModule.Tests.Values;

@@ -1,7 +1,7 @@
 // Tests the lossless conversion between text and bytes.
 
 using System.Text;
-using Kv.Client.Core;
+using Kv.Client.Core.Text;
 using Kv.PowerShell.Client;
 
 namespace PSModule.Tests.Values;

@@ -1,7 +1,7 @@
 // The text of a value must not depend on the culture, and must parse back to the same value.
 
 using System.Globalization;
-using Kv.Client.Core;
+using Kv.Client.Core.Text;
 using Kv.PowerShell.Client;
 
 namespace PSModule.Tests.Values;

@@ -11,7 +11,8 @@ internal static class Describe
         TxnRequest txn => $"txn {Branch(txn.Success)} else {Branch(txn.Failure)}",
         ApplyRequest change => $"apply {Request(change.Txn)}",
         WatchCreateRequest watch => $"watch {watch.Key.Text().TrimEnd('\0')} from {watch.StartRevision}",
-        LeaseRequest lease => $"{lease.GetType().Name} {lease.Id:x}",
+        LeaseRequest<LeaseResponse> lease => $"{lease.GetType().Name} {lease.Id:x}",
+        LeaseRevokeRequest lease => $"{lease.GetType().Name} {lease.Id:x}",
         _ => $"{request?.GetType().Name}",
     };
 

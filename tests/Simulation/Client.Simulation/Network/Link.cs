@@ -14,7 +14,7 @@ internal sealed class Link(SimClient client, Member member) : IMemberLink
 
     public TimeSpan Silence => client.Runtime.Now - _receivedAt;
 
-    public async Task<T> CallAsync<T>(IRequest<T> request, Attempt attempt)
+    public async Task<T> CallAsync<T>(ApiRequest<T> request, Attempt attempt)
         where T : Response
     {
         var known = client.NewestCluster;

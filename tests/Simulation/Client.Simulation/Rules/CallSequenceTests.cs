@@ -1,5 +1,5 @@
 using Xunit;
-using static Kv.Client.Core.CallStep;
+using static Kv.Client.Core.Calls.CallStep;
 
 namespace Kv.ClientSimulation;
 

@@ -1,4 +1,5 @@
-using Kv.Client.Core;
+using Kv.Client.Core.Host;
+using Kv.Client.Core.Members;
 using Kv.Common.Net;
 using Kv.Node.Api.Auth;
 using Xunit;

@@ -1,11 +1,13 @@
 namespace Kv.Client.Core.Messages;
 
 /// <summary>A request for a member's status that also asks for the cluster's time.</summary>
-internal sealed class ClockRequest : IRequest<ClockResponse>
+internal sealed record ClockRequest : ApiRequest<ClockResponse>
 {
-    public string Operation => "Status";
+    public override Route Route => Route.Repeatable("Status", "/v3/maintenance/status");
 
     public bool Clock { get; set; } = true;
+
+    public override IEnumerable<string> Subjects() => [];
 }
 
 internal sealed class ClockResponse : Response

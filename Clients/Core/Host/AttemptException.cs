@@ -1,6 +1,6 @@
 using Kv.Common.Net;
 
-namespace Kv.Client.Core;
+namespace Kv.Client.Core.Host;
 
 /// <summary>The status codes of gRPC that the core distinguishes.</summary>
 internal enum RpcCode

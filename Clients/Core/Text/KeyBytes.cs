@@ -1,7 +1,6 @@
 using System.Text;
-using Kv.Client.Core.Messages;
 
-namespace Kv.Client.Core;
+namespace Kv.Client.Core.Text;
 
 /// <summary>Keys and ranges of keys in etcd's encoding.</summary>
 internal static class KeyBytes
@@ -58,17 +57,7 @@ internal static class KeyBytes
         return last < 0 ? Open : [.. prefix.Take(last), (byte)(prefix[last] + 1)];
     }
 
-    public static RangeRequest PrefixRange(byte[] prefix) =>
-        new() { Key = PrefixStart(prefix), RangeEnd = PrefixEnd(prefix) };
-
     public static bool IsOpen(byte[] end) => Compare(end, Open) == 0;
-
-    public static bool Contains(this RangeRequest range, byte[] key) => range.RangeEnd is { Length: > 0 } end
-        ? Compare(range.Key, key) <= 0 && IsBefore(key, end)
-        : Compare(range.Key, key) == 0;
-
-    public static bool Overlaps(this RangeRequest range, RangeRequest other) =>
-        Overlap(range.Key, range.RangeEnd, other.Key, other.RangeEnd);
 
     /// <summary>True if two ranges have a key in common. A range without an end is a single key.</summary>
     public static bool Overlap(byte[] key, byte[]? end, byte[] otherKey, byte[]? otherEnd) =>
@@ -124,5 +113,5 @@ internal static class KeyBytes
     private static bool Reaches(byte[] start, byte[]? end, byte[] key) =>
         end is { Length: > 0 } ? IsBefore(key, end) : Compare(key, start) <= 0;
 
-    private static bool IsBefore(byte[] key, byte[] end) => IsOpen(end) || Compare(key, end) < 0;
+    public static bool IsBefore(byte[] key, byte[] end) => IsOpen(end) || Compare(key, end) < 0;
 }

@@ -1,20 +1,12 @@
+using Kv.Client.Core.Host;
+using Kv.Client.Core.Logins;
 using Kv.Client.Core.Messages;
 using Kv.Common.Net;
 
-namespace Kv.Client.Core;
-
-/// <summary>The token that a client uses at all members, so that a failover needs no new login.</summary>
-internal sealed class SharedLogin
-{
-    /// <summary>Null before the first login, and after a member has refused the token.</summary>
-    public Session? Session { get; set; }
-
-    /// <summary>The latest attempt to get the token.</summary>
-    public Task Running { get; set; } = Task.CompletedTask;
-}
+namespace Kv.Client.Core.Members;
 
 /// <summary>The session at one member: the check of its cluster, and the login.</summary>
-internal sealed class Login(ClusterClient client, Member member)
+internal sealed class Login(ClientContext client, Member member)
 {
     private readonly object _gate = new();
     private volatile Task<Session>? _session;

@@ -1,7 +1,7 @@
 using System.Text;
 using System.Text.RegularExpressions;
 
-namespace Kv.Client.Core;
+namespace Kv.Client.Core.Text;
 
 /// <summary>Converts keys and values, which are bytes, to text and back without loss. Each byte that is not
 /// valid UTF-8 becomes a lone surrogate U+DC80..U+DCFF. Valid UTF-8 never decodes to these, so the text

@@ -1,4 +1,4 @@
-namespace Kv.Client.Core;
+namespace Kv.Client.Core.Host;
 
 internal enum FailureKind
 {
@@ -55,7 +55,7 @@ internal enum FailureKind
     /// <summary>A change does not fit one revision.</summary>
     TooLarge,
 
-    /// <summary>A change exceeds the <see cref="WatcherLimit"/>, and the caller has not allowed
+    /// <summary>A change exceeds the limit for watchers, and the caller has not allowed
     /// that.</summary>
     NeedsLarge,
 
@@ -111,4 +111,10 @@ internal static class FailedExtensions
 
     public static bool IsRefusal(this Exception problem, RpcCode code) =>
         problem.AsFailure() is { Kind: FailureKind.Refused } failure && failure.Code == code;
+
+    /// <summary>Whether an error says that the cluster lacks the service. etcd's gateway reports an unknown
+    /// path.</summary>
+    public static bool IsUnsupported(this Exception problem) =>
+        problem.IsRefusal(RpcCode.Unimplemented) || problem.IsRefusal(RpcCode.NotFound)
+        || problem is AttemptException { Code: RpcCode.Unimplemented or RpcCode.NotFound };
 }

@@ -1,6 +1,10 @@
+using Kv.Client.Core.Calls;
+using Kv.Client.Core.Host;
+using Kv.Client.Core.Keys;
 using Kv.Client.Core.Messages;
+using Kv.Client.Core.Text;
 
-namespace Kv.Client.Core;
+namespace Kv.Client.Core.Watches;
 
 /// <summary>Reads the stored changes of one key from etcd, with a watch. A watch has no end, so the history
 /// ends at the key's last write or, for a deleted key, at a progress notification.</summary>

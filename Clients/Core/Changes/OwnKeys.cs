@@ -1,6 +1,9 @@
+using Kv.Client.Core.Calls;
+using Kv.Client.Core.Keys;
+using Kv.Client.Core.Locks;
 using Kv.Client.Core.Messages;
 
-namespace Kv.Client.Core;
+namespace Kv.Client.Core.Changes;
 
 /// <summary>Recognizes the keys that Kv stores for its own use: the claims of locks and elections, and the
 /// records of tasks. A command for many keys never selects them.</summary>

@@ -1,4 +1,7 @@
-namespace Kv.Client.Core;
+using Kv.Client.Core.Host;
+using Kv.Client.Core.Logins;
+
+namespace Kv.Client.Core.Members;
 
 /// <summary>What a client supplies to the core.</summary>
 /// <param name="Endpoints">The addresses of the members, in the order in which they are tried.</param>

@@ -1,6 +1,8 @@
+using Kv.Client.Core.Host;
+using Kv.Client.Core.Members;
 using Kv.Client.Core.Messages;
 
-namespace Kv.Client.Core;
+namespace Kv.Client.Core.Calls;
 
 /// <summary>The status of a member, or the reason why there is none.</summary>
 internal sealed record Contact<T>(Member Member, T? Status, Exception? Error)

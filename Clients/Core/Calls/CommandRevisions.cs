@@ -1,6 +1,6 @@
 using Kv.Client.Core.Messages;
 
-namespace Kv.Client.Core;
+namespace Kv.Client.Core.Calls;
 
 /// <summary>Links the revisions that one command writes in one cluster, so that they are listed and undone
 /// together. Each write after the first names the first one's revision.</summary>

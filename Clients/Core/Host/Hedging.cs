@@ -1,4 +1,4 @@
-namespace Kv.Client.Core;
+namespace Kv.Client.Core.Host;
 
 /// <summary>Sends a repeatable request again, on another connection, each time that no response has begun
 /// after <see cref="Attempt.ResendAfter"/>. Behind a load balancer, that connection may reach another

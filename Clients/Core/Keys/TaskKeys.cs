@@ -1,7 +1,8 @@
 using System.Text;
 using Kv.Client.Core.Messages;
+using Kv.Client.Core.Text;
 
-namespace Kv.Client.Core;
+namespace Kv.Client.Core.Keys;
 
 /// <summary>Where tasks are stored. The prefix <c>kv-tasks/NAME/</c> has the task's record, the pages with
 /// its earlier runs, the output of its latest failure and, during a run, the claim on the lock

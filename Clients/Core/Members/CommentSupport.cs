@@ -1,6 +1,7 @@
+using Kv.Client.Core.Host;
 using Kv.Client.Core.Messages;
 
-namespace Kv.Client.Core;
+namespace Kv.Client.Core.Members;
 
 /// <summary>Finds out whether one endpoint records comments. A comment is a header, which etcd ignores and
 /// its grpc-proxy drops, so the response to a write would not reveal the loss. An endpoint records comments
@@ -26,7 +27,7 @@ internal sealed class CommentSupport(Member member)
         {
             await member.Link.CallAsync(new ApplyRequest { CheckOnly = true }, attempt).ConfigureAwait(false);
         }
-        catch (Exception problem) when (ChangeCall.IsUnsupported(problem))
+        catch (Exception problem) when (problem.IsUnsupported())
         {
             return false;
         }
