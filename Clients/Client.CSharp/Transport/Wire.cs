@@ -179,7 +179,6 @@ internal static class Wire
         Header = list.Header.ToCore(),
         Changes = [.. list.Changes.Select(ToCore)],
         PageToken = list.PageToken.ToCore(),
-        IsWholeChange = list.IsWholeChange,
     };
 
     private static ChangeRecord ToCore(Proto.Changes.Change change) => new()

@@ -6,8 +6,7 @@ using Kv.Client.Core.Messages;
 namespace Kv.Client.Core.Changes;
 
 /// <summary>Sends the atomic changes of one command. With an id, a change can be repeated until its outcome
-/// is known. A cluster with members of etcd or of the previous release gets an ordinary transaction
-/// instead.</summary>
+/// is known. A cluster with members of etcd gets an ordinary transaction instead.</summary>
 internal sealed class ChangeCall(ClusterClient client)
 {
     /// <summary>What fits into a transaction of etcd next to the conditions of the caller's locks.</summary>
@@ -120,7 +119,7 @@ internal sealed class ChangeCall(ClusterClient client)
             && problem.AsFailure()!.LastError is { IsRequestTooLarge: true } error)
         {
             throw TooLarge(
-                client, "with members of etcd or of an older release, it must fit one transaction, "
+                client, "with members of etcd, it must fit one transaction, "
                 + $"which has 128 keys and 1.5 MiB by default ({error.Detail})");
         }
     }

@@ -20,7 +20,6 @@ internal sealed class ChangeList(ClusterClient client, ChangeListRequest request
     /// <summary>Most callers need only the newest change, which may be large.</summary>
     private ChangeListRequest? _next = request with { Limit = 1 };
     private ulong? _cluster;
-    private bool _isWhole;
 
     /// <summary>The revisions of the commands that have not been returned yet, each newest first.</summary>
     private readonly Queue<List<ChangeRecord>> _commands = new();
@@ -71,13 +70,6 @@ internal sealed class ChangeList(ClusterClient client, ChangeListRequest request
             var message = $"revision {revision} cannot be undone: it has also changed keys that the user may "
                 + "not read, or the history no longer has it";
             throw client.Fail(FailureKind.Refused, RpcCode.PermissionDenied, message);
-        }
-
-        if (!list._isWhole)
-        {
-            const string Message = "the member cannot tell which revisions belong to one command: upgrade it "
-                + "to Kv 0.8.0 or later, or restore the keys to an earlier revision";
-            throw client.Fail(FailureKind.Unsupported, RpcCode.Unimplemented, Message);
         }
 
         parts.Reverse();
@@ -229,7 +221,6 @@ internal sealed class ChangeList(ClusterClient client, ChangeListRequest request
             }
 
             parts.AddRange(page.Changes);
-            _isWhole = page.IsWholeChange;
             read = read with { PageToken = page.PageToken };
         }
         while (read.PageToken.Length > 0);
@@ -246,7 +237,7 @@ internal sealed class ChangeList(ClusterClient client, ChangeListRequest request
         }
         catch (Exception problem) when (problem.IsUnsupported())
         {
-            const string Message = "the member does not list changes: that needs Kv 0.7.0 or later";
+            const string Message = "the member does not list changes: that needs kvnode, not etcd";
             throw client.Fail(FailureKind.Unsupported, RpcCode.Unimplemented, Message);
         }
     }

@@ -59,7 +59,7 @@ internal enum FailureKind
     /// that.</summary>
     NeedsLarge,
 
-    /// <summary>The member is etcd or an older release.</summary>
+    /// <summary>The member is etcd, or the cluster has members of etcd.</summary>
     Unsupported,
 
     /// <summary>The state of a task, or the lack of the cluster's time, does not allow the call.</summary>

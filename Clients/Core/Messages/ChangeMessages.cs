@@ -66,9 +66,6 @@ internal sealed class ChangeListResponse : Response
 
     /// <summary>Empty on the last page. The next page may continue the last revision of this one.</summary>
     public byte[] PageToken { get; set; } = [];
-
-    /// <summary>Confirms <see cref="ChangeListRequest.WholeChange"/>, which Kv 0.7.0 ignores.</summary>
-    public bool IsWholeChange { get; set; }
 }
 
 /// <summary>What one revision did to a range of keys, and who made it.</summary>

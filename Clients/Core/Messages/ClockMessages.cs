@@ -13,6 +13,6 @@ internal sealed record ClockRequest : ApiRequest<ClockResponse>
 internal sealed class ClockResponse : Response
 {
     /// <summary>Milliseconds since 1970 that have passed for a majority of the voters. Negative if the member
-    /// knows too few clocks; 0 from etcd, and from Kv before 0.7.0.</summary>
+    /// knows too few clocks; 0 from etcd.</summary>
     public long Time { get; set; }
 }

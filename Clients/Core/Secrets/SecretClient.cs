@@ -177,8 +177,7 @@ internal sealed class SecretClient(ClusterClient client, Call call)
             var error = problem.AsFailure()!.LastError;
             var message = error?.Has("secrets need") == true
                 ? error.Detail
-                : $"secrets need Kv 0.8.0 or later on every member, but {error?.Endpoint} runs etcd or an "
-                    + "earlier release";
+                : $"secrets need kvnode on every member, but {error?.Endpoint} runs etcd";
             throw client.Fail(FailureKind.Unsupported, RpcCode.Unimplemented, message);
         }
     }

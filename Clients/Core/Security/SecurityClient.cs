@@ -158,8 +158,7 @@ internal sealed class SecurityClient(ClusterClient client, Call call)
         catch (Exception problem) when (problem.IsUnsupported())
         {
             var endpoint = problem.AsFailure()!.LastError?.Endpoint;
-            var message =
-                $"this command needs Kv 0.8.0 or later, but {endpoint} runs etcd or an earlier release";
+            var message = $"this command needs kvnode, but {endpoint} runs etcd";
             throw client.Fail(FailureKind.Unsupported, RpcCode.Unimplemented, message);
         }
     }

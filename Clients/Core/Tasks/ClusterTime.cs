@@ -33,8 +33,8 @@ internal sealed class ClusterTime(IRuntime runtime, DateTime reported)
 
             if (time == 0)
             {
-                const string Message = "Tasks need the cluster's time, which only members of Kv 0.7.0 or "
-                    + "later report. Upgrade the cluster, or add the endpoint of such a member.";
+                const string Message = "Tasks need the cluster's time, which etcd does not report. Move the "
+                    + "cluster to Kv, or add the endpoint of a kvnode.";
                 throw client.Fail(FailureKind.TaskRefused, RpcCode.FailedPrecondition, Message);
             }
 

@@ -29,7 +29,7 @@ internal sealed class StatusResponse : MemberStatus
 {
     public string? Version { get; set; }
 
-    /// <summary>Null from etcd and earlier releases.</summary>
+    /// <summary>Null from etcd.</summary>
     public string? KvVersion { get; set; }
 
     public long DbSize { get; set; }
@@ -44,7 +44,7 @@ internal sealed class StatusResponse : MemberStatus
 
     public long EqualToEtcdAt { get; set; }
 
-    /// <summary>0 from etcd and earlier releases.</summary>
+    /// <summary>0 from etcd.</summary>
     public long OldestRevision { get; set; }
 
     /// <summary>Milliseconds since 1970.</summary>

@@ -82,7 +82,7 @@ public abstract class RealEtcdTests : IAsyncLifetime, IDisposable
         Assert.All(
             ["Get-KvAccess", "Get-KvAuditEvent", "Get-KvSetting", "Set-KvUser root $a -OldPassword $a"],
             command => Assert.Contains(
-                "needs Kv 0.8.0 or later",
+                "needs kvnode",
                 $"{Assert.Single(etcd.Shell.Run(command, password).Errors)}",
                 StringComparison.Ordinal));
     }
@@ -104,7 +104,7 @@ public abstract class RealEtcdTests : IAsyncLifetime, IDisposable
             Invoke-Vault Set-Secret $true -Secret hunter2
             Invoke-Vault Get-Secret $false
             """));
-        Assert.Matches(@"^Secrets need Kv.*\nSecrets need Kv.*AllowPlainText.*\n0\s+hunter2\s*$", output);
+        Assert.Matches(@"^Secrets need kvnode.*\nSecrets need kvnode.*AllowPlainText.*\n0\s+hunter2\s*$", output);
     }
 
     [Fact]

@@ -29,7 +29,7 @@ public sealed class TaskSimulationTests
             return new(null, [], default, 0);
         });
 
-        Assert.Contains("Kv 0.7.0 or later", failure?.Message);
+        Assert.Contains("etcd does not report", failure?.Message);
 
         async Task CallAsync()
         {
