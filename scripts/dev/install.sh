@@ -2,7 +2,7 @@
 # Installs the programs that tests and benchmarks need, unless they exist. Needs Debian or Ubuntu.
 # usage: install.sh NAME...
 #   etcd        etcd 3.5 and 3.4 with their tools, in artifacts/etcd and artifacts/etcd34
-#   conda       SeaweedFS (an S3 server) and actionlint, in artifacts/conda; needs micromamba or conda
+#   conda       SeaweedFS (an S3 server), actionlint and ShellCheck, in artifacts/conda; needs micromamba or conda
 #   clients     etcd clients in other languages, shells, proxies, gdb and Chromium; as root or with sudo
 #   system      tools for networks and file systems; as root or with sudo
 #   machines    systemd, ssh, sudo, and an SSH server in artifacts/sshd; as root or with sudo
@@ -123,8 +123,9 @@ from_conda_forge() { # directory, packages...
 }
 
 install_conda() {
-  if [ -x artifacts/conda/bin/weed ] && [ -x artifacts/conda/bin/actionlint ]; then return; fi
-  from_conda_forge artifacts/conda seaweedfs=4 actionlint
+  local bin=artifacts/conda/bin
+  if [ -x $bin/weed ] && [ -x $bin/actionlint ] && [ -x $bin/shellcheck ]; then return; fi
+  from_conda_forge artifacts/conda seaweedfs=4 actionlint shellcheck
 }
 
 install_pwsh() {

@@ -106,6 +106,7 @@ internal sealed class Suites(IReadOnlyList<Part> chosen)
         ("extended", Computing, Xunit("tests/Unit/Fuzz")),
         ("extended", Computing, Xunit("tests/Unit/Damage")),
         ("interop", Computing, new("workflows", ["artifacts/conda/bin/actionlint", .. Directory.GetFiles(".github/workflows")])),
+        ("interop", Computing, new("shell-scripts", "scripts/dev/check-scripts.sh")),
 
         InProcess("standard extended", Background, "Unit/Core.FSharp.Tests"),
         ("extended", Background, Xunit("tests/Simulation/Node.Simulation")),
