@@ -48,7 +48,10 @@ internal sealed partial class ChangeWriter(ClusterClient client, bool maySplit)
 
     /// <summary>Returns the error for keys that another client has changed.</summary>
     /// <param name="current">The first of these keys as it is now, if it exists.</param>
-    public static Exception Conflict(ClusterClient client, IReadOnlyList<byte[]> keys, KeyValue? current)
+    public static Exception Conflict(ClusterClient client, IReadOnlyList<byte[]> keys, KeyValue? current) =>
+        client.Conflict(DescribeConflict(keys), current);
+
+    public static string DescribeConflict(IReadOnlyList<byte[]> keys)
     {
         var names = string.Join(", ", keys.Take(NamedMax).Select(key => $"'{KvText.Decode(key)}'"));
         var rest = keys.Count > NamedMax ? $" and {keys.Count - NamedMax} more" : "";
@@ -58,7 +61,7 @@ internal sealed partial class ChangeWriter(ClusterClient client, bool maySplit)
             1 => $"The key {names} has",
             _ => $"The keys {names}{rest} have",
         };
-        return client.Conflict($"{subject} changed in the meantime.", current);
+        return $"{subject} changed in the meantime.";
     }
 
     /// <summary>Fails, and names the keys, unless each key has the same revision in both states.</summary>

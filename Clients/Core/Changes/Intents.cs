@@ -5,7 +5,7 @@ using Kv.Client.Core.Secrets;
 
 namespace Kv.Client.Core.Changes;
 
-internal abstract record Intent;
+internal closed record Intent;
 
 /// <summary>Writes those rows that differ from the stored keys.</summary>
 internal sealed record SyncIntent(IReadOnlyList<KeyValue> Rows) : Intent

@@ -1,69 +1,76 @@
-// Plans a copy or a move of keys, with their values and leases.
-
 using Kv.Client.Core.Host;
 using Kv.Client.Core.Keys;
 using Kv.Client.Core.Locks;
 using Kv.Client.Core.Messages;
 using Kv.Client.Core.Text;
+using static Kv.Client.Core.Changes.PlanRules;
 
 namespace Kv.Client.Core.Changes;
 
-internal sealed partial class ChangePlanner
+/// <summary>Decides a copy or a move of keys, with their values and leases.</summary>
+internal sealed class TransferRules
 {
-    private async Task<KeyChange> TransferAsync(TransferIntent transfer)
-    {
-        var reader = transfer.SourceRevision > 0 ? new(client, call, transfer.SourceRevision) : _reader;
-        var folders = transfer.Renamings.Where(one => one.IsPrefix).ToList();
-        var named = transfer.Renamings.Where(one => !one.IsPrefix).ToList();
-        HashSet<string> names = [.. named.Select(one => KvText.Decode(one.From))];
-        var sources = await ComparedKeys.ReadAsync(
-            reader,
-            [.. folders.Select(one => KeyRanges.OfPrefix(one.From))],
-            [.. named.Select(one => new RangeRequest { Key = one.From })],
-            IsSource).ConfigureAwait(false);
+    private readonly TransferIntent _transfer;
+    private readonly ComparedKeys _sources;
+    private readonly List<Pair> _pairs = [];
+    private readonly int _ownKeys;
+    private readonly int _expiringKeys;
 
-        List<Pair> pairs = [];
-        var leftOut = 0;
+    /// <param name="sources">The keys of <see cref="FoldersOf"/> and <see cref="NamedBy"/>.</param>
+    public TransferRules(TransferIntent transfer, ComparedKeys sources)
+    {
+        HashSet<string> names = [.. sources.Named.Select(one => KvText.Decode(one.Key))];
+        _transfer = transfer;
+        _sources = sources with { Includes = row => names.Contains(NameOf(row)) || !OwnKeys.Contains(row) };
         foreach (var renaming in transfer.Renamings)
         {
             var found = renaming.IsPrefix
                 ? PairFolder(renaming, sources, transfer)
                 : PairKey(renaming, sources);
-            leftOut += found.RemoveAll(pair => renaming.IsPrefix && pair.IsOwn);
-            pairs.AddRange(found);
+            _ownKeys += found.RemoveAll(pair => renaming.IsPrefix && pair.IsOwn);
+            _pairs.AddRange(found);
         }
 
         // The lease of a past value may have ended.
-        var expiring = pairs.RemoveAll(pair => transfer.SourceRevision > 0 && pair.Source.Lease != 0);
-        pairs.RemoveAll(pair => transfer.SourceRevision == 0 && pair.OldName == pair.NewName);
-        var stored = await _reader.ReadKeysAsync(pairs.Select(pair => pair.To)).ConfigureAwait(false);
-        var differences = Transfer(pairs, stored, transfer);
+        _expiringKeys = _pairs.RemoveAll(pair => transfer.SourceRevision > 0 && pair.Source.Lease != 0);
+        _pairs.RemoveAll(pair => transfer.SourceRevision == 0 && pair.OldName == pair.NewName);
+    }
+
+    public IEnumerable<byte[]> Destinations => _pairs.Select(pair => pair.To);
+
+    public static RangeRequest[] FoldersOf(TransferIntent transfer) =>
+        [.. transfer.Renamings.Where(one => one.IsPrefix).Select(one => KeyRanges.OfPrefix(one.From))];
+
+    public static RangeRequest[] NamedBy(TransferIntent transfer) =>
+        [.. from one in transfer.Renamings where !one.IsPrefix select new RangeRequest { Key = one.From }];
+
+    /// <param name="stored">Those of the <see cref="Destinations"/> that exist.</param>
+    public KeyChange Decide(List<KeyValue> stored)
+    {
+        var differences = Transfer(_pairs, stored, _transfer);
         RequireNoClaims(differences);
 
         // A copy is correct for the revision that was read, but a move must leave no key behind.
         return new(differences)
         {
-            Compared = transfer.IsMove && folders.Count > 0 ? sources : null,
-            OwnKeysLeftOut = leftOut,
-            ExpiringLeftOut = expiring,
+            Compared = _transfer.IsMove && _sources.Folders.Length > 0 ? _sources : null,
+            OwnKeysLeftOut = _ownKeys,
+            ExpiringLeftOut = _expiringKeys,
         };
-
-        bool IsSource(KeyValue row) => names.Contains(NameOf(row)) || !OwnKeys.Contains(row);
     }
 
-    private List<Pair> PairKey(Renaming renaming, ComparedKeys sources)
+    private static List<Pair> PairKey(Renaming renaming, ComparedKeys sources)
     {
         if (sources.RowsIn(new() { Key = renaming.From }).FirstOrDefault() is not { } row)
         {
             var message = $"The key '{KvText.Decode(renaming.From)}' does not exist.";
-            throw client.Fail(
-                new(FailureKind.KeyNotFound, RpcCode.NotFound, message) { Request = renaming.From });
+            throw new PlanRefusal(FailureKind.KeyNotFound, RpcCode.NotFound, message, renaming.From);
         }
 
         return LockQueue.IsClaim(row) ? throw ClaimError(row) : [new(row, renaming.To)];
     }
 
-    private List<Pair> PairFolder(Renaming renaming, ComparedKeys sources, TransferIntent transfer)
+    private static List<Pair> PairFolder(Renaming renaming, ComparedKeys sources, TransferIntent transfer)
     {
         var (from, to, _) = renaming;
         var rows = sources.RowsIn(KeyRanges.OfPrefix(from))
@@ -72,7 +79,7 @@ internal sealed partial class ChangePlanner
         {
             var message = $"No key below '{KvText.Decode(from)}' is selected. If that is expected, check "
                 + "for keys first.";
-            throw client.Fail(FailureKind.KeyNotFound, RpcCode.NotFound, message);
+            throw new PlanRefusal(FailureKind.KeyNotFound, RpcCode.NotFound, message);
         }
 
         if (transfer.MaySplit && to.Length > from.Length
@@ -80,7 +87,7 @@ internal sealed partial class ChangePlanner
         {
             var message = $"The destination is inside the source, and already has the key '{NameOf(inner)}'. "
                 + "An interrupted command may have written it, so name the remaining keys one by one.";
-            throw client.Conflict(message, inner);
+            throw PlanRefusal.Conflict(message, inner);
         }
 
         // The new name of one key may be the name of another, which must be written first if the change is
@@ -89,7 +96,7 @@ internal sealed partial class ChangePlanner
         return [.. ordered.Select(row => new Pair(row, KeyBytes.ReplacePrefix(row.Key, from.Length, to)))];
     }
 
-    private List<Difference> Transfer(List<Pair> pairs, List<KeyValue> stored, TransferIntent transfer)
+    private static List<Difference> Transfer(List<Pair> pairs, List<KeyValue> stored, TransferIntent transfer)
     {
         var existing = stored.ToDictionary(NameOf);
         HashSet<string> vacated = transfer.IsMove ? [.. pairs.Select(pair => pair.OldName)] : [];
@@ -110,8 +117,7 @@ internal sealed partial class ChangePlanner
             if (existing.TryGetValue(name, out var replaced) && !mayReplace)
             {
                 var message = $"The key '{name}' already exists.";
-                throw client.Fail(
-                    new(FailureKind.KeyExists, RpcCode.FailedPrecondition, message) { Request = replaced });
+                throw new PlanRefusal(FailureKind.KeyExists, RpcCode.FailedPrecondition, message, replaced);
             }
 
             var copy = new KeyValue { Key = pair.To, Value = source.Value, Lease = source.Lease };
@@ -125,13 +131,13 @@ internal sealed partial class ChangePlanner
         return differences;
     }
 
-    private void RequireSameSource(Pair pair, Pair other)
+    private static void RequireSameSource(Pair pair, Pair other)
     {
         if (pair.OldName != other.OldName)
         {
             var message =
                 $"The keys '{other.OldName}' and '{pair.OldName}' would both become '{pair.NewName}'.";
-            throw client.Conflict(message, null);
+            throw PlanRefusal.Conflict(message, null);
         }
     }
 

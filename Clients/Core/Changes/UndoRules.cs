@@ -1,31 +1,47 @@
-// Plans the undo of commands. Each key must have the value that the command left, whichever revision wrote
-// that value. So commands can be undone one after the other, newest first.
-
 using Kv.Client.Core.Host;
 using Kv.Client.Core.Keys;
 using Kv.Client.Core.Messages;
 using Kv.Client.Core.Text;
+using static Kv.Client.Core.Changes.PlanRules;
 
 namespace Kv.Client.Core.Changes;
 
-internal sealed partial class ChangePlanner
+/// <summary>Decides the undo of commands. Each key must have the value that the command left, whichever
+/// revision wrote that value. So commands can be undone one after the other, newest first.</summary>
+internal static class UndoRules
 {
-    private async Task<KeyChange> UndoAsync(UndoIntent undo)
+    /// <summary>Returns the differences that revert one command, if its keys are unchanged.</summary>
+    /// <param name="parts">The revisions of the command, oldest first.</param>
+    public static List<Difference> Invert(ListedCommand command, List<ChangeRecord> parts, bool isForced)
     {
-        // The revisions that the user has listed may belong to one command, or to interleaved ones.
-        SortedDictionary<long, List<Difference>> byLastRevision = [];
-        foreach (var command in undo.Commands)
+        var differences = Reverse(parts);
+
+        // The newest change of a folder may be a program's registration, and not the deployment that the
+        // caller wants to roll back.
+        if (differences.TrueForAll(one => one.Before?.Lease != 0 && one.After?.Lease != 0))
         {
-            var parts = await ChangeList.ReadWholeAsync(client, command.Revision, call).ConfigureAwait(false);
-            byLastRevision[parts[parts.Count - 1].Revision] = ReadUndone(command, parts, undo.IsForced);
+            var message = $"Revision {command.Revision} has changed only keys with a lease, or Kv's own "
+                + "keys. Select an earlier change, or restore the folder to an earlier time.";
+            throw PlanRefusal.Conflict(message, null);
         }
 
-        var all = byLastRevision.Values.SelectMany(differences => differences).ToList();
-        var stored = await _reader.ReadKeysAsync(all.Select(one => one.Key)).ConfigureAwait(false);
+        if (!isForced && FindSurprise(command, parts[0], differences) is { } surprise)
+        {
+            throw new PlanRefusal(FailureKind.NeedsForce, RpcCode.FailedPrecondition, surprise);
+        }
+
+        return differences;
+    }
+
+    /// <param name="inverted">The results of <see cref="Invert"/>, newest first.</param>
+    /// <param name="stored">Those of their keys that exist.</param>
+    /// <param name="alive">The leases that still exist, and 0 for no lease.</param>
+    public static KeyChange Decide(
+        UndoIntent undo, IEnumerable<List<Difference>> inverted, List<KeyValue> stored, HashSet<long> alive)
+    {
         var current = stored.ToDictionary(NameOf);
-        var alive = await LivingLeasesAsync(all).ConfigureAwait(false);
         Dictionary<string, Difference> reverted = [];
-        foreach (var differences in byLastRevision.Values.Reverse())
+        foreach (var differences in inverted)
         {
             Revert(differences, current, alive, reverted);
         }
@@ -37,30 +53,9 @@ internal sealed partial class ChangePlanner
         };
     }
 
-    private List<Difference> ReadUndone(ListedCommand command, List<ChangeRecord> parts, bool isForced)
-    {
-        var differences = Reverse(parts);
-
-        // The newest change of a folder may be a program's registration, and not the deployment that the
-        // caller wants to roll back.
-        if (differences.TrueForAll(one => one.Before?.Lease != 0 && one.After?.Lease != 0))
-        {
-            var message = $"Revision {command.Revision} has changed only keys with a lease, or Kv's own keys. "
-                + "Select an earlier change, or restore the folder to an earlier time.";
-            throw client.Conflict(message, null);
-        }
-
-        if (!isForced && FindSurprise(command, parts[0], differences) is { } surprise)
-        {
-            throw client.Fail(FailureKind.NeedsForce, RpcCode.FailedPrecondition, surprise);
-        }
-
-        return differences;
-    }
-
     /// <summary>Adds the undo of one command to those of the newer commands.</summary>
     /// <param name="reverted">The differences from the stored keys to their state after those undos.</param>
-    private void Revert(
+    private static void Revert(
         List<Difference> differences, Dictionary<string, KeyValue> current, HashSet<long> alive,
         Dictionary<string, Difference> reverted)
     {
@@ -90,14 +85,14 @@ internal sealed partial class ChangePlanner
         if (changed.Count > 0)
         {
             current.TryGetValue(KvText.Decode(changed[0]), out var first);
-            throw ChangeWriter.Conflict(client, changed, first);
+            throw PlanRefusal.Conflict(ChangeWriter.DescribeConflict(changed), first);
         }
     }
 
     /// <summary>Returns the differences from the last state of each key to its state before the
     /// command.</summary>
     /// <param name="parts">The revisions of the command, oldest first.</param>
-    private List<Difference> Reverse(List<ChangeRecord> parts)
+    private static List<Difference> Reverse(List<ChangeRecord> parts)
     {
         Dictionary<string, Difference> byKey = [];
         foreach (var one in parts.SelectMany(part => part.Events).Where(one => !OwnKeys.Contains(one)))
@@ -108,7 +103,7 @@ internal sealed partial class ChangePlanner
                 // Another client has written this key between two writes of the command.
                 if (known.Before?.ModRevision != one.PrevKv?.ModRevision)
                 {
-                    throw ChangeWriter.Conflict(client, [one.Kv.Key], null);
+                    throw PlanRefusal.Conflict(ChangeWriter.DescribeConflict([one.Kv.Key]), null);
                 }
 
                 earlier = known.After;
