@@ -138,11 +138,13 @@ internal sealed class GetCommand : CtlCommand
         }
     }
 
-    /// <summary>A script that asks only for values would take a secret's reference for the password.</summary>
+    /// <summary>A script that asks only for values would take a secret's reference for the
+    /// password.</summary>
     private void RefuseSecrets(Invocation run, RangeResponse response)
     {
         var printsValues = run.Get(_raw) || (run.Get(_valueOnly) && !ProgramName.IsEtcdctl);
-        if (printsValues && response.Kvs.FirstOrDefault(row => SecretReferences.Contains(row.Value)) is { } secret)
+        if (printsValues
+            && response.Kvs.FirstOrDefault(row => SecretReferences.Contains(row.Value)) is { } secret)
         {
             throw new CtlException(
                 ExitCode.Error,

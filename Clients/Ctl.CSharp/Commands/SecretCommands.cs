@@ -83,7 +83,8 @@ internal sealed class SecretGetCommand()
 internal sealed class SecretClearCommand : SecretCommand
 {
     private readonly Flag<bool> _prefix =
-        Flag.Switch("prefix", "Clear all secrets in a folder such as app/, or with a beginning such as app*.");
+        Flag.Switch(
+            "prefix", "Clear all secrets in a folder such as app/, or with a beginning such as app*.");
 
     public SecretClearCommand()
         : base("clear", "Destroys the earlier versions of a secret.", "[options] <key>") => Add(_prefix);

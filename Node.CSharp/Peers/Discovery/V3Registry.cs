@@ -46,10 +46,10 @@ internal sealed class V3Registry(DiscoveryOptions options) : IRegistry
 
     public async Task WaitAsync(ulong revision, CancellationToken token)
     {
-        var request = Client.Core.KeyRanges.OfPrefix(Bytes("/members/").ToByteArray())
+        var request = Client.Core.Keys.KeyRanges.OfPrefix(Bytes("/members/").ToByteArray())
             .ToWatch((long)revision + 1);
         // The caller limits the retries.
-        using var watch = new Client.Core.WatchStream(_connection.Core, request, token)
+        using var watch = new Client.Core.Watches.WatchStream(_connection.Core, request, token)
         {
             OutageLimit = TimeSpan.Zero,
         };

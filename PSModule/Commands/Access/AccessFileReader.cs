@@ -12,7 +12,8 @@ internal sealed class AccessFileReader(AccessPolicy current, bool deletes)
 {
     private const int ErrorsShown = 50;
 
-    private static readonly char[] TypographicQuotes = [.. "\u2018\u2019\u201A\u201C\u201D\u201E\u00AB\u00BB"];
+    private static readonly char[] TypographicQuotes =
+        [.. "\u2018\u2019\u201A\u201C\u201D\u201E\u00AB\u00BB"];
 
     private readonly AccessPolicy _policy = new();
     private readonly List<(int Line, string Text)> _errors = [];

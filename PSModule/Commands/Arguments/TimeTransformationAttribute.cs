@@ -9,7 +9,8 @@ namespace Kv.PowerShell.Commands;
 /// PowerShell converts dates to text that way.</summary>
 public sealed class TimeTransformationAttribute : ArgumentTransformationAttribute, IArgumentRule
 {
-    /// <summary>Stands for an empty argument. A script may pass the minimum itself, for "since ever".</summary>
+    /// <summary>Stands for an empty argument. A script may pass the minimum itself, for "since
+    /// ever".</summary>
     private static readonly DateTime Unset = DateTime.MinValue.AddTicks(1);
 
     /// <summary>True for a parameter for which null means that there is no time.</summary>

@@ -63,7 +63,8 @@ public abstract class KeySelectionCommandBase : KvConnectedCommandBase
 
     /// <summary>The parameter set that selects the keys. PowerShell also chooses the set of -Prefix for
     /// -Prefix:$false.</summary>
-    private protected string SelectingSet => ParameterSetName == ByPrefix && !Prefix ? ByKey : ParameterSetName;
+    private protected string SelectingSet =>
+        ParameterSetName == ByPrefix && !Prefix ? ByKey : ParameterSetName;
 
     /// <summary>True if the current pipeline item is an empty line, as at the end of files. It does not name a key.</summary>
     private bool IsBlankLine => IsPiped(nameof(Key)) && Key is { Length: 1 } keys && keys[0] is "";

@@ -57,7 +57,8 @@ public abstract class NodeSelectionCommandBase : KvCommandBase
     /// <param name="names">The names or patterns.</param>
     internal static IEnumerable<KvNode> Find(KvCommandBase command, IReadOnlyCollection<string>? folders, string[] names)
     {
-        var known = ClusterStore.Clusters(Session, folders, ReportDamaged).SelectMany(static c => c.Nodes()).ToList();
+        var known = ClusterStore.Clusters(Session, folders, ReportDamaged)
+            .SelectMany(static c => c.Nodes()).ToList();
         return names.SelectMany(name => NamePatterns.Find(known, static n => n.Name, name, () => command.Report(
             new KvNotFoundException(KvErrorId.NodeNotFound, $"There is no local node '{name}'."), name)));
 

@@ -19,7 +19,8 @@ internal static class SavedRows
         }
 
         var value = KvValue.Plain(row.Properties[nameof(KvRow.Value)]?.Value);
-        var isSecret = bool.TryParse($"{row.Properties[nameof(KvRow.IsSecret)]?.Value}", out var flag) && flag;
+        var mark = row.Properties[nameof(KvRow.IsSecret)]?.Value;
+        var isSecret = bool.TryParse($"{mark}", out var flag) && flag;
         if (isSecret && value is null or "" or (PSObject and not KvSecretValue))
         {
             const string Advice = "The piped row lacks its text. Leave the row out with "

@@ -57,7 +57,8 @@ internal sealed class BlockStopper : IDisposable
         }
     }
 
-    /// <summary>Returns the exit code of the block's only program, on any thread; null while it runs.</summary>
+    /// <summary>Returns the exit code of the block's only program, on any thread; null while it
+    /// runs.</summary>
     public int? FindExitCode()
     {
         lock (_stack.Gate)

@@ -92,7 +92,8 @@ public sealed class OtherKindsTests(Store store) : IClassFixture<Store>
             ["value"] = JsonClient.Base64(text),
             ["type"] = "text",
         };
-        var stored = await store.CallAsync("/v3/secrets/store", new() { ["secrets"] = new JsonArray(secret) });
+        var stored =
+            await store.CallAsync("/v3/secrets/store", new() { ["secrets"] = new JsonArray(secret) });
         var reference = Encoding.UTF8.GetString(Convert.FromBase64String((string)stored["references"]![0]!));
         await store.PutAsync(key, reference);
         return reference;

@@ -139,7 +139,7 @@ public sealed class SharedLockTests(SharedServer server)
         await _kv.LockForOwnerAsync("longer", "run", Hour);
         await _kv.ResumeLockAsync("longer", "run", TimeSpan.FromDays(30));
 
-        var id = $"{Core.Receipt.LeaseId("longer", "run"):x}";
+        var id = $"{Core.Locks.Receipt.LeaseId("longer", "run"):x}";
         var lease = await KvCtl.RunAsync($"--endpoints={server.Server.Endpoint}", "lease", "timetolive", id);
         Assert.Contains($"TTL({TimeSpan.FromDays(37).TotalSeconds}s)", lease);
     }

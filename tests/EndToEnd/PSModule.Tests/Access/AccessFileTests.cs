@@ -96,7 +96,8 @@ public sealed class AccessFileTests
     [Fact]
     public void A_name_may_not_differ_only_in_case_from_a_stored_one() => Assert.Contains(
         "'Anna' and 'anna' differ only in case",
-        Assert.Throws<KvValueException>(() => Read("users: { Anna: [] }", current: Read("users: { anna: [] }")))
+        Assert.Throws<KvValueException>(
+            () => Read("users: { Anna: [] }", current: Read("users: { anna: [] }")))
             .Message,
         StringComparison.Ordinal);
 

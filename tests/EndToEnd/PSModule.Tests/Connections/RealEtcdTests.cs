@@ -104,7 +104,8 @@ public abstract class RealEtcdTests : IAsyncLifetime, IDisposable
             Invoke-Vault Set-Secret $true -Secret hunter2
             Invoke-Vault Get-Secret $false
             """));
-        Assert.Matches(@"^Secrets need kvnode.*\nSecrets need kvnode.*AllowPlainText.*\n0\s+hunter2\s*$", output);
+        Assert.Matches(
+            @"^Secrets need kvnode.*\nSecrets need kvnode.*AllowPlainText.*\n0\s+hunter2\s*$", output);
     }
 
     [Fact]
