@@ -1,6 +1,6 @@
 using Kv.PowerShell.Client;
 
-namespace Kv.Client.Core;
+namespace Kv.Client.Core.Tasks;
 
 /// <summary>Leads the client core to the class of the same name in Kv.Formats.dll.</summary>
 internal static class CronLibrary
