@@ -2,6 +2,8 @@
 
 ## continue after reading a missing key
 # previous error: KvKeyNotFound
+# exception: a boolean is stored as true or false
+# differs: found
 $key = Get-KvKey missing
 Set-KvKey found ($null -ne $key)
 
@@ -34,6 +36,8 @@ Set-KvKey continued yes
 
 ## continue if a key exists
 # previous error: KvConflict
+# exception: a boolean is stored as true or false
+# differs: succeeded
 Set-KvKey app/color red -IfAbsent
 Set-KvKey succeeded $?
 
@@ -84,6 +88,8 @@ Sync-KvKey missing.yaml app/ -OutPlan app.plan
 Sync-KvKey -Plan app.plan
 
 ## ignore a refused copy
+# exception: a boolean is stored as true or false
+# differs: succeeded
 Copy-KvKey app/color job/1 -ErrorAction SilentlyContinue
 Set-KvKey succeeded $?
 

@@ -121,6 +121,7 @@ Set-Content new.yaml 'debug: ~'
 Import-KvKey new.yaml -Prefix app/ -ErrorAction SilentlyContinue
 
 ## import over an expiring key
+# now ends with: add -IncludeLeased
 Set-Content new.yaml 'anna: away'
 Import-KvKey new.yaml -Prefix session/
 
@@ -167,6 +168,7 @@ Sync-KvKey settings.json deploy/ -Delete
 Sync-KvKey settings.json web/ -Delete -IncludeLeased
 
 ## sync over an expiring key
+# now ends with: add -IncludeLeased
 Set-Content new.yaml 'anna: away'
 Sync-KvKey new.yaml session/
 

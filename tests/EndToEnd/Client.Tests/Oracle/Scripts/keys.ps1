@@ -5,6 +5,8 @@ Set-KvKey greeting hello
 (Get-KvKey greeting).Value > out.txt
 
 ## store unquoted values as typed
+# exception: a boolean is stored as true or false
+# differs: d
 Set-KvKey a 1.10; Set-KvKey b 007; Set-KvKey c 512mb; Set-KvKey d $true
 
 ## store and read JSON
@@ -92,6 +94,8 @@ Set-KvKey job/1 done; Set-KvKey app/color red
 (Get-KvKey -SortBy ModRevision -Descending -First 2).Key > out.txt
 
 ## list the feature flags that are on
+# exception: a boolean is stored as true or false
+# differs: signing
 $enabled = @(Get-KvKey flags/ -Prefix | Where-Object Value -EQ true | ForEach-Object Key)
 Set-KvKey signing ($enabled -ccontains 'flags/signing')
 
@@ -103,6 +107,8 @@ Get-KvKey app -Prefix | Group-Object { $_.Key.Split('/')[0] } | Sort-Object Coun
     Select-Object Name, Count | ConvertTo-Json > out.json
 
 ## interpolate a key object
+# exception: a boolean is stored as true or false
+# differs: out
 $key = Get-KvKey app/color
 Set-KvKey out ("$key" -eq 'app/color')
 
