@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.Json.Serialization;
+using Kv.Client.Core.Locks;
 using Kv.Core.Mvcc;
 using Kv.Core.Secrets;
 using Kv.Node.Console.Changes;

@@ -1,5 +1,6 @@
 using System.Text;
 using Google.Protobuf;
+using Kv.Client.Core.Locks;
 using Kv.Core.Apply;
 using Kv.Core.Auth;
 using Kv.Core.Mvcc;

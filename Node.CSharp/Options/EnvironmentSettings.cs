@@ -1,3 +1,4 @@
+using Kv.Client.Core.Locks;
 using Kv.Common.Options;
 
 namespace Kv.Node.Options;

@@ -1,8 +1,7 @@
 using System.Globalization;
 using System.Text;
 
-// The server also uses this file, for the console and the inventory.
-namespace Kv;
+namespace Kv.Client.Core.Locks;
 
 /// <summary>What a claim is for, as far as its value shows.</summary>
 internal enum LockUse

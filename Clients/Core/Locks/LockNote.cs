@@ -1,8 +1,7 @@
 using System.Globalization;
 using System.Text;
 
-// The server also uses this file, for the console and the inventory.
-namespace Kv;
+namespace Kv.Client.Core.Locks;
 
 /// <summary>What a client says about itself in the value of its lock's key, such as
 /// <c>kv-lock; machine=web1; user=anna</c>. Nothing verifies it. etcd's clients leave the value

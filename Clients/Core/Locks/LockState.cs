@@ -1,7 +1,6 @@
 using System.Text;
 
-// The server also uses this file, for the console and the inventory.
-namespace Kv;
+namespace Kv.Client.Core.Locks;
 
 /// <summary>What a client does after it has read the queue.</summary>
 internal enum LockStep

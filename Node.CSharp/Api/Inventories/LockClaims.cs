@@ -1,5 +1,6 @@
 using System.Globalization;
 using Google.Protobuf;
+using Kv.Client.Core.Locks;
 using Kv.Common.Recovery;
 using Kv.Core.Mvcc;
 using Kv.Node.Api.Lease;

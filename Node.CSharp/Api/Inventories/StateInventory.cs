@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json.Serialization;
+using Kv.Client.Core.Locks;
 using Kv.Common.Recovery;
 using Kv.Core.Apply;
 using Kv.Core.Auth;

@@ -1,3 +1,4 @@
+using Kv.Client.Core.Locks;
 using NSubstitute;
 
 namespace Kv.Client.Tests;

@@ -1,5 +1,6 @@
 using System.Text;
 using Harness;
+using Kv.Client.Core.Locks;
 using Xunit;
 
 namespace Kv.Node.Tests.Net;
