@@ -29,6 +29,7 @@ internal sealed class CsvSource(TextReader text, Action<string> warn)
         var key = KeyColumn(names);
         var value = names.FindIndex(IsValue);
         var escaped = names.FindIndex(static name => name.Equals(FormulaEscape.Column, StringComparison.OrdinalIgnoreCase));
+        var secret = names.FindIndex(static name => name == "IsSecret");
         if (names.Count > (escaped < 0 ? 2 : 3))
         {
             var others = string.Join(", ", names.Where((_, i) => i != key && i != value && i != escaped));
@@ -49,6 +50,15 @@ internal sealed class CsvSource(TextReader text, Action<string> warn)
             if (fields.Count != names.Count)
             {
                 throw PlainFormat.Damaged(start, $"expected {names.Count} fields, but found {fields.Count}");
+            }
+
+            // Export-Csv leaves the value of a secret empty.
+            if (bool.TryParse(fields.ElementAtOrDefault(secret), out var isSecret) && isSecret
+                && fields[value].Length == 0)
+            {
+                var problem = $"'{fields[key]}' is a secret, and the row lacks its text. Delete the row, and "
+                    + "copy the secret with Get-KvSecret and Set-KvKey";
+                throw PlainFormat.Damaged(start, problem);
             }
 
             var mark = fields.ElementAtOrDefault(escaped);

@@ -49,7 +49,8 @@ public sealed class KvConflictException : KvException
                 return new KvConflictException($"{failure.Message} {outcome} {Force}", null);
             case FailureKind.NeedsTakeover:
                 const string Takeover = "Remove the key from the files, or export them with "
-                    + "-IncludeLeased:$false. To make the key permanent, add -IncludeLeased.";
+                    + "-IncludeLeased:$false. To make the key permanent, add -IncludeLeased, but not "
+                    + "-Delete: together, they remove all other expiring keys.";
                 return new KvConflictException($"{failure.Message} {outcome} {Takeover}", current);
             case FailureKind.NeedsSecretChoice:
                 failure.Advice = $"{outcome} To also restore the secrets, add -IncludeSecrets.";

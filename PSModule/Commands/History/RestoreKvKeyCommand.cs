@@ -21,6 +21,10 @@ public sealed class RestoreKvKeyCommand : ChangeCommandBase
     private const string ByTime = "AsOf";
     private const string ByRevision = "Revision";
 
+    /// <summary>The restores of the piped keys. They wait until all keys are checked, so that a refused key
+    /// does not leave a mix of two states.</summary>
+    private readonly List<(string Key, KvConnection Connection, Action Write)> _checked = [];
+
     /// <summary>The state that was read for the current key; null if the parameters say it all.</summary>
     private string? _point;
 
@@ -113,11 +117,22 @@ public sealed class RestoreKvKeyCommand : ChangeCommandBase
         _ => SecretChoice.None,
     };
 
-    private protected override void ProcessItem() => Try(Key, () =>
+    private protected override void ProcessItem() => TryWithAdvice(Key, Restore);
+
+    private protected override void EndCommand()
+    {
+        foreach (var (key, connection, write) in _checked)
+        {
+            Use(connection);
+            TryWithAdvice(key, write);
+        }
+    }
+
+    private void TryWithAdvice(string key, Action step) => Try(key, () =>
     {
         try
         {
-            Restore();
+            step();
         }
         catch (KvException failure)
             when (failure.ErrorId is KvErrorId.KeyIsSecret or KvErrorId.SecretNotFound)
@@ -152,16 +167,36 @@ public sealed class RestoreKvKeyCommand : ChangeCommandBase
             };
         }
 
-        var change = PlanChange(new RestoreIntent(range.ToRequest(), _historyRevision)
+        var intent = new RestoreIntent(range.ToRequest(), _historyRevision)
         {
             Rows = wanted,
             Secrets = Secrets,
             IsOnlyKey = range.IsSingle && !MyInvocation.ExpectingInput,
             IsIncomplete = _point?.EndsWith("incomplete", StringComparison.Ordinal) is true,
-        });
-        RequireFolder(range, change.Differences);
+        };
         var target = _point is null ? Target : $"{Target} ({_point})";
-        Apply(new(change, target, wanted.Length - change.OwnKeysLeftOut, PassThru, ShowValue));
+        var review = Plan();
+        if (MyInvocation.ExpectingInput)
+        {
+            // Piped selections may overlap, so each write needs a new plan.
+            _checked.Add((Key, Used, () => Apply(Plan())));
+        }
+        else
+        {
+            Apply(review);
+        }
+
+        Review Plan()
+        {
+            var change = PlanChange(intent);
+            RequireFolder(range, change.Differences);
+            return new(change, target, wanted.Length - change.OwnKeysLeftOut, PassThru, ShowValue)
+            {
+                WhenEmpty = change.SecretsLeftOut > 0
+                    ? $"There is nothing to do: only secrets differ from {Printable.Text(target)}."
+                    : null,
+            };
+        }
     }
 
     /// <summary>Checks the differences, because a key outside the folder may exist only in the earlier

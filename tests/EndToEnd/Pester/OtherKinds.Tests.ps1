@@ -20,6 +20,12 @@ BeforeAll {
 Describe 'A command for settings' -Tag Extended {
     BeforeEach { $app = "app-$(New-Guid)" }
 
+    It 'refuses the row of a secret in a CSV file: <_>' -ForEach 'Import-KvKey', 'Sync-KvKey' {
+        Set-KvKey $app/Password hunter2 -Secret
+        Get-KvKey $app/* | Export-Csv $TestDrive/rows.csv
+        { & $_ $TestDrive/rows.csv -Prefix copy-$app/ 3> $null } | Should -Throw '*line 2*is a secret*Get-KvSecret*'
+    }
+
     Context 'that restores a folder with changed secrets' {
         BeforeEach {
             Set-KvKey $app/Password leaked -Secret
@@ -35,8 +41,14 @@ Describe 'A command for settings' -Tag Extended {
             Get-KvSecret $app/Password, $app/NewKey -AsPlainText | Should -Be rotated, new
         }
 
+        It 'writes no piped key if a later one needs a choice' {
+            { "$app/Pool", "$app/Password" | Restore-KvKey -Revision $good -Confirm:$false } | Should -Throw '*Nothing was written*'
+            (Get-KvKey $app/Pool).Value | Should -Be 2
+        }
+
         It 'keeps them with -ExcludeSecrets' {
             (Restore-KvKey $app/ -Revision $good -ExcludeSecrets -PassThru -Confirm:$false 6> $null).Key | Should -Be $app/Pool
+            Restore-KvKey $app/ -Revision $good -ExcludeSecrets 6>&1 | Should -BeLike '*only secrets differ*'
         }
 
         It 'marks and restores them with -IncludeSecrets' {
