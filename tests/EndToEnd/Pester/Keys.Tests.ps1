@@ -148,7 +148,7 @@ Describe 'Get-KvKey' {
     It 'refuses a key that looks like a folder' {
         { Get-KvKey n/ } | Should -Throw "*'n/' stands for several keys*write 'n/``*'*"
         { Remove-KvKey n/ } | Should -Throw "*'n/' stands for several keys*write 'n/``*'*"
-        { Get-KvKeyHistory n/ } | Should -Throw "*'n/' stands for several keys*write 'n/``*'*"
+        { Get-KvKeyHistory n/ } | Should -Throw "No key is named 'n/'*Get-KvChange*"
     }
 
     It 'can be piped to other cmdlets' {
