@@ -23,7 +23,7 @@ public sealed class MaintenanceCommandTests
         Assert.DoesNotContain(gateway.Requests, static r => r.Body.Contains("DEACTIVATE", StringComparison.Ordinal));
         shell.Run("Get-KvAlarm | Clear-KvAlarm").WithoutErrors();
         var sent = Assert.Single(gateway.Requests, static r => r.Body.Contains("DEACTIVATE", StringComparison.Ordinal));
-        Assert.Equal("{\"action\":\"DEACTIVATE\",\"memberID\":\"2\",\"alarm\":\"NOSPACE\"}", sent.Body);
+        Assert.Equal("{\"memberID\":\"2\",\"alarm\":\"NOSPACE\",\"action\":\"DEACTIVATE\"}", sent.Body);
     }
 
     [Fact]
