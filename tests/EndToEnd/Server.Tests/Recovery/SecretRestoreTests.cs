@@ -59,6 +59,9 @@ public sealed class SecretRestoreTests : BackupTestBase
         using var cluster = await TestCluster.StartAsync(1, "--backup-to", Backup);
         var node = cluster.Nodes[0];
         await SecretAccess.PutAsync(node.ClientUrl, TaskOutput, "oops");
+        await WhenUploadedAsync(node);
+        // A verification covers all restore points, and a later one may have the secret that is removed.
+        Assert.DoesNotContain("data-key save", (await TryKvNodeAsync("backup", "verify", Backup)).Error);
         await SecretAccess.PutAsync(node.ClientUrl, Key, "removed");
         await CtlAsync(node, "del", Key);
         await WhenUploadedAsync(node);
@@ -67,8 +70,7 @@ public sealed class SecretRestoreTests : BackupTestBase
         await CtlAsync(node, "data-key", "save", SavedKeys);
         node.Kill();
 
-        Assert.DoesNotContain(
-            "data-key save", saved.Error + (await TryKvNodeAsync("backup", "verify", Backup)).Error);
+        Assert.DoesNotContain("data-key save", saved.Error);
         Assert.DoesNotContain("missingDataKeys", await KvNodeAsync("snapshot", "inventory", Snapshot));
         foreach (var source in new string[][] { [Snapshot], ["--from", Backup] })
         {
