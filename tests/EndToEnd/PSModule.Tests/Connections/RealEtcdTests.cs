@@ -119,7 +119,7 @@ public abstract class RealEtcdTests : IAsyncLifetime, IDisposable
 
         _shell.Run("Rename-KvKey many/ new/ -Prefix -NonAtomic").WithoutErrors();
         Assert.Equal(200L, _shell.Run("Get-KvKey new/ -Prefix -CountOnly").Single<long>());
-        Assert.Contains("needs Kv", _shell.Run("Get-KvChange new/").Errors[0].ToString());
+        Assert.Contains("needs kvnode", _shell.Run("Get-KvChange new/").Errors[0].ToString());
     }
 
     [Theory]
