@@ -103,10 +103,11 @@ public sealed partial class KvStoreProvider
             var before = row?.Value ?? [];
             byte[] between = isLine && before.Length > 0 && before[before.Length - 1] != '\n' ? [(byte)'\n'] : [];
             var value = KvValue.RequirePlain(key, [.. before, .. between, .. added]);
+            var put = new PutRequest { Key = key, Value = value, Lease = row?.Lease ?? 0 };
             var request = new TxnRequest
             {
                 Compare = [Compare.ModifiedAt(key, row?.ModRevision ?? 0)],
-                Success = [new RequestOp { Put = new PutRequest { Key = key, Value = value, Lease = row?.Lease ?? 0 } }],
+                Success = [new RequestOp { Put = put }],
                 Failure = [new RequestOp { Range = new RangeRequest { Key = key } }],
             };
             var answer = Send(item, (client, call) => client.TxnAsync(request, call));

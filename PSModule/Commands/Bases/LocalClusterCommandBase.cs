@@ -40,7 +40,14 @@ public abstract class LocalClusterCommandBase : KvCommandBase
     [NotEmpty]
     public KvNode[] InputObject { get; set; } = [];
 
-    private protected override void ProcessItem() => Try(ParameterSetName switch { ByPath => Path, ByNode => InputObject, _ => Name }, () =>
+    private object Target => ParameterSetName switch
+    {
+        ByPath => Path,
+        ByNode => InputObject,
+        _ => Name,
+    };
+
+    private protected override void ProcessItem() => Try(Target, () =>
     {
         foreach (var cluster in Selected().Where(c => _folders.Add(c.Folder)))
         {
@@ -59,7 +66,12 @@ public abstract class LocalClusterCommandBase : KvCommandBase
         _ => Name.SelectMany(Named),
     };
 
-    private List<LocalCluster> Named(string name) =>
-        NamePatterns.Find(ClusterStore.Clusters(Session, null, failure => ReportGap(failure, null)), static c => c.Name, name, () => Report(
-            new KvNotFoundException(KvErrorId.NodeNotFound, $"There is no local cluster '{name}'."), name));
+    private List<LocalCluster> Named(string name)
+    {
+        var clusters = ClusterStore.Clusters(Session, null, failure => ReportGap(failure, null));
+        return NamePatterns.Find(clusters, static c => c.Name, name, ReportMissing);
+
+        void ReportMissing() => Report(
+            new KvNotFoundException(KvErrorId.NodeNotFound, $"There is no local cluster '{name}'."), name);
+    }
 }

@@ -52,7 +52,8 @@ internal sealed class RunningNode : IAsyncDisposable
     /// <param name="configure">Changes the options.</param>
     /// <param name="beforeClients">Called with the address for metrics before the client port opens.</param>
     public static async Task<RunningNode> StartAsync(
-        bool hasQuorum = true, Func<NodeOptions, NodeOptions>? configure = null, Func<string, Task>? beforeClients = null, IBackupStore? backup = null,
+        bool hasQuorum = true, Func<NodeOptions, NodeOptions>? configure = null,
+        Func<string, Task>? beforeClients = null, IBackupStore? backup = null,
         IDisk? disk = null)
     {
         var directory = Directory.CreateTempSubdirectory("kv-api-");
