@@ -30,6 +30,11 @@ internal static class SyncRules
         RequireNoClaims(pairs);
         RequireNoTakeover(pairs, sync.TakesOverExpiring);
         RequireNoContradictingSecret(compared.Rows, shape);
+        if (!(sync.Deletes && sync.IncludesLeased))
+        {
+            RequireNoNullOverExpiring(compared.Rows, shape);
+        }
+
         pairs.RemoveAll(one => one.After is null && !compared.Includes(one.Before!));
         if (!sync.Deletes)
         {
@@ -78,6 +83,7 @@ internal static class SyncRules
         RequireNoClaims(pairs);
         RequireNoTakeover(pairs, import.TakesOverExpiring);
         RequireNoContradictingSecret(compared.Rows, shape);
+        RequireNoNullOverExpiring(compared.Rows, shape);
         RequireNoLeftovers(pairs, shape);
         return new(pairs) { Compared = compared, OwnKeysLeftOut = leftOut };
 
@@ -118,6 +124,22 @@ internal static class SyncRules
                 + "this change would make it permanent.";
             throw new PlanRefusal(FailureKind.NeedsTakeover, RpcCode.FailedPrecondition, message, expiring);
         }
+    }
+
+    /// <summary>Programs may register below a list, because an export can leave their keys out of it. But no
+    /// export writes a null.</summary>
+    private static void RequireNoNullOverExpiring(List<KeyValue> stored, IFileShape? shape)
+    {
+        var expiring = stored.Where(row => row.Lease != 0 && !OwnKeys.Contains(row)).Select(NameOf);
+        if (shape is not null && expiring.FirstOrDefault(IsNull) is { } key)
+        {
+            var message = $"The key '{key}' expires, so it belongs to a running program, but the files set "
+                + "it or its section to null. Remove the key first. To keep it, leave its name out of the "
+                + "files, and write {} for a section with only expiring keys.";
+            throw new PlanRefusal(FailureKind.Invalid, RpcCode.FailedPrecondition, message);
+        }
+
+        bool IsNull(string name) => shape.RulesOut(name) && shape.ListOf(name) is null;
     }
 
     /// <summary>No sync removes a secret, so it cannot make such a statement of the files true.</summary>

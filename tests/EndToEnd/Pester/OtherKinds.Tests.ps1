@@ -106,6 +106,22 @@ Describe 'A command for settings' -Tag Extended {
         Test-KvKey $app/Host, $app/$Key | Should -Be ($Outcome -eq 'keeps'), $true
     }
 
+    It '<Outcome> the expiring key <Key> with the file <Text> and <Command>' -ForEach @(
+        @{ Key = 'Leader'; Text = 'Leader: null'; Command = 'Import-KvKey'; Outcome = 'fails at' }
+        @{ Key = 'Leader'; Text = 'Leader: null'; Command = 'Sync-KvKey -Delete'; Outcome = 'fails at' }
+        @{ Key = 'Leader'; Text = 'Leader: null'; Command = 'Sync-KvKey -IncludeLeased'; Outcome = 'fails at' }
+        @{ Key = 'Nodes/a'; Text = 'Nodes: null'; Command = 'Sync-KvKey -Delete'; Outcome = 'fails at' }
+        @{ Key = 'Nodes/a'; Text = 'Nodes: null'; Command = 'Sync-KvKey -Delete -IncludeLeased'; Outcome = 'removes' }
+        @{ Key = 'Nodes/a'; Text = 'Nodes: {}'; Command = 'Sync-KvKey -Delete'; Outcome = 'keeps' }
+        @{ Key = 'Nodes/1'; Text = 'Nodes: [a]'; Command = 'Sync-KvKey -Delete'; Outcome = 'keeps' }
+    ) {
+        Set-KvKey $app/$Key up -TimeToLive 1h
+        Set-Content $file 'Host: db1', $Text
+        $sync = { Invoke-Expression "$Command -Path `$file -Prefix $app/" 6> $null }
+        if ($Outcome -eq 'fails at') { $sync | Should -Throw "*$Key' expires*Remove the key first*" } else { & $sync }
+        Test-KvKey $app/Host, $app/$Key | Should -Be ($Outcome -ne 'fails at'), ($Outcome -ne 'removes')
+    }
+
     It 'refuses -Delete for the items of a drive' {
         Set-KvKey $app/a/x 1
         Set-KvKey $app/web/x 1
