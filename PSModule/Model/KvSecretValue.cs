@@ -21,6 +21,7 @@ public sealed class KvSecretValue : PSObject, IFormattable, IHiddenValue
     internal KvSecretValue(KvRow row)
     {
         _row = row;
+        TypeNames.Insert(0, typeof(KvSecretValue).FullName);
         Properties.Add(NewNote());
         Methods.Add(new RefusingMethod(this));
     }

@@ -1,4 +1,5 @@
 using System.Collections;
+using System.Diagnostics.CodeAnalysis;
 using System.Management.Automation;
 using System.Reflection;
 using Kv.PowerShell.Errors;
@@ -64,6 +65,10 @@ internal static class ColumnText
     public static object Internal(PSObject owner, string property) =>
         Read(owner, property, BindingFlags.NonPublic);
 
+    /// <summary>Returns an object that ends the script when a view prints it. PowerShell would ignore an
+    /// error of the property itself.</summary>
+    public static PSObject Refusal(PSObject owner, string property) => new Unprintable(Line(owner, property));
+
     private static object Read(PSObject owner, string property, BindingFlags access) =>
         owner.BaseObject.GetType().GetProperty(property, access | BindingFlags.Instance)
             .GetValue(owner.BaseObject);
@@ -81,6 +86,14 @@ internal static class ColumnText
     private sealed class ColoredText(string text, string color) : PSObject(text)
     {
         public override string ToString() => color + BaseObject + Reset;
+    }
+
+    /// <summary>A job or Export-Clixml stores the message.</summary>
+    [SuppressMessage("Design", "CA1065", Justification = "A view prints any object this way.")]
+    private sealed class Unprintable(string message) : PSObject(message)
+    {
+        public override string ToString() =>
+            throw new RuntimeException((string)BaseObject) { WasThrownFromThrowStatement = true };
     }
 
     private sealed class ItemList(object[] items) : PSObject(items)

@@ -19,9 +19,15 @@ internal static class FormatFile
         {
             yield return View(type, List(type));
         }
+
+        if (type.Refusal is { } refusal)
+        {
+            // OutOfBand also selects the view when the object follows others.
+            yield return View(type, new XElement("OutOfBand"), Custom(refusal.Name));
+        }
     }
 
-    private static XElement View(OutputType type, XElement control) => new(
+    private static XElement View(OutputType type, params XElement[] control) => new(
         "View",
         new XElement("Name", type.Name.Replace("#", "", StringComparison.Ordinal)),
         new XElement("ViewSelectedBy", new XElement("TypeName", type.FullName)),
@@ -56,6 +62,13 @@ internal static class FormatFile
             Value(row)));
         var entry = new XElement("ListEntry", new XElement("ListItems", items));
         return new("ListControl", new XElement("ListEntries", entry));
+    }
+
+    private static XElement Custom(string property)
+    {
+        var binding = new XElement("ExpressionBinding", new XElement("PropertyName", property));
+        var entry = new XElement("CustomEntry", new XElement("CustomItem", binding));
+        return new("CustomControl", new XElement("CustomEntries", entry));
     }
 
     private static XElement?[] Value(Column column) =>

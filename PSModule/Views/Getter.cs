@@ -7,6 +7,7 @@ internal enum GetterKind
     State,
     Items,
     Internal,
+    Refusal,
 }
 
 /// <summary>A property that PowerShell adds to a class, and reads through a static method. Unlike a script

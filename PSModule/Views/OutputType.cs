@@ -4,7 +4,7 @@ namespace MakeViews;
 internal sealed class OutputType(string name)
 {
     private readonly Dictionary<string, List<string>> _lines =
-        new[] { "table", "stream", "list", "default", "key", "aliases", "arrays", "hidden" }
+        new[] { "table", "stream", "list", "default", "key", "aliases", "arrays", "hidden", "refusal" }
             .ToDictionary(static word => word, static _ => new List<string>());
 
     public string Name => name;
@@ -30,11 +30,16 @@ internal sealed class OutputType(string name)
 
     public IReadOnlyList<string> KeyProperties => _lines["key"];
 
+    /// <summary>The property that fails when it is printed; null for a type that can be printed.</summary>
+    public Getter? Refusal =>
+        _lines["refusal"] is [var message] ? new(message + "Text", GetterKind.Refusal, message) : null;
+
     public IEnumerable<Getter> Getters =>
     [
         .. _lines["arrays"].Select(static array => new Getter(array, GetterKind.Items, array)),
         .. Columns("hidden").Select(static one => new Getter(one.Heading, GetterKind.Internal, one.Property)),
-        .. Table.Concat(List).Select(static column => column.Getter).OfType<Getter>().Distinct(),
+        .. Table.Concat(List).Select(static column => column.Getter).Append(Refusal)
+            .OfType<Getter>().Distinct(),
     ];
 
     public static List<OutputType> ReadAll(string path)

@@ -198,6 +198,8 @@ Describe 'No output has the text of a secret, and no other value stands in for i
         '"Password={0}" -f $row.Value'
         '[string] $row.Value'
         '$row.Value.ToString()'
+        '$row.Value > $file'
+        '$row.Value | dotnet --version'
         '(Get-KvKey $name/db/*).Value -join ","'
         '"$((Get-KvKeyHistory $row.Key)[-1].PreviousValue)"'
         '"$((Get-Item kv:/$name/db/password).Value)"'

@@ -91,6 +91,7 @@ Describe 'A secret' {
         { [string] $row.Value }
         { 'password={0}' -f $row.Value }
         { $row.Value -like 'kv*' }
+        { 'user', $row.Value | Out-String }
     ) {
         $row = Get-KvKey ${app}login
         ($_ | Should -Throw -PassThru).Exception.GetBaseException().Message | Should -Match 'is a secret'

@@ -48,7 +48,7 @@ Describe 'The views' {
     # The layout of dates, lists and colors depends on the system and the shell.
     It 'show each type as recorded' -Tag Core, Linux, Extended {
         $culture, [cultureinfo]::CurrentCulture = [cultureinfo]::CurrentCulture, [cultureinfo]::InvariantCulture
-        try { $text = $views.SelectNodes('//TypeName').InnerText | Sort-Object -Unique | ForEach-Object { Format-Type $_ } }
+        try { $text = $views.SelectNodes('//View[not(OutOfBand)]//TypeName').InnerText | Sort-Object -Unique | ForEach-Object { Format-Type $_ } }
         finally { [cultureinfo]::CurrentCulture = $culture }
         $lines = $text -replace '\x1b\[[0-9;]*m' -replace '\u202e', '<raw>' -split '\r?\n' -replace '\s+$' -ne ''
 
