@@ -11,11 +11,11 @@ public sealed class Cluster : IAsyncLifetime
     /// <summary>The URL of a member's console.</summary>
     internal string Console(int node = 0) => $"{Nodes.Nodes[node].ClientUrl}/console/";
 
-    public async Task InitializeAsync() => Nodes = await TestCluster.StartAsync(3, "--console=write");
+    public async ValueTask InitializeAsync() => Nodes = await TestCluster.StartAsync(3, "--console=write");
 
-    public Task DisposeAsync()
+    public ValueTask DisposeAsync()
     {
         Nodes.Dispose();
-        return Task.CompletedTask;
+        return ValueTask.CompletedTask;
     }
 }

@@ -7,17 +7,19 @@ namespace Browser;
 
 /// <summary>Tests the sign-in with a domain account, in a browser whose policy trusts the domain.</summary>
 [Trait("Tier", "domain")]
-public sealed class DomainSignInTests : IAsyncLifetime, IDisposable
+public sealed class DomainSignInTests : IAsyncLifetime
 {
     private const string Button = "Sign in with your domain account";
 
     private readonly DomainCluster _cluster = new(3, "--cors=*");
 
-    public Task InitializeAsync() => _cluster.StartAsync(clockSkew: 10);
+    public async ValueTask InitializeAsync() => await _cluster.StartAsync(clockSkew: 10);
 
-    public Task DisposeAsync() => Task.CompletedTask;
-
-    public void Dispose() => _cluster.Dispose();
+    public ValueTask DisposeAsync()
+    {
+        _cluster.Dispose();
+        return ValueTask.CompletedTask;
+    }
 
     [Fact]
     public async Task A_member_of_a_nested_group_signs_in_and_stays_signed_in_after_the_ticket_ends()

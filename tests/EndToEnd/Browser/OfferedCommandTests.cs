@@ -10,7 +10,7 @@ namespace Browser;
 
 /// <summary>Runs each command that the console offers, on a cluster with users, and checks its
 /// effect.</summary>
-public sealed class OfferedCommandTests : IAsyncLifetime, IDisposable
+public sealed class OfferedCommandTests : IAsyncLifetime
 {
     private TestCluster _cluster = null!;
     private JsonClient _api = null!;
@@ -23,7 +23,7 @@ public sealed class OfferedCommandTests : IAsyncLifetime, IDisposable
 
     private ILocator Details => _page.Locator(".details");
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _cluster = await TestCluster.StartAsync(1, "--console=write", "--bcrypt-cost=4");
         _api = new JsonClient(Url);
@@ -33,12 +33,11 @@ public sealed class OfferedCommandTests : IAsyncLifetime, IDisposable
         await LogInAsync("root");
     }
 
-    public Task DisposeAsync() => Task.CompletedTask;
-
-    public void Dispose()
+    public ValueTask DisposeAsync()
     {
         _api.Dispose();
         _cluster.Dispose();
+        return ValueTask.CompletedTask;
     }
 
     [Theory]

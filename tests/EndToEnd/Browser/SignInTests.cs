@@ -14,7 +14,7 @@ public sealed class SignInTests : IAsyncLifetime
 
     private string Console => $"{_cluster.Nodes[0].ClientUrl}/console/";
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         using var authority = new TestCertificates(_directory.FullName);
         var issued = authority.IssueNode("node");
@@ -24,11 +24,11 @@ public sealed class SignInTests : IAsyncLifetime
         await _cluster.StartAllAsync();
     }
 
-    public Task DisposeAsync()
+    public ValueTask DisposeAsync()
     {
         _cluster.Dispose();
         _directory.Delete(recursive: true);
-        return Task.CompletedTask;
+        return ValueTask.CompletedTask;
     }
 
     [Fact]

@@ -20,17 +20,17 @@ public sealed class Store : IAsyncLifetime
     /// <summary>The URL of a page of the console.</summary>
     internal string Page(string address) => $"{Url}/console/#/{address}";
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _cluster = await TestCluster.StartAsync(1, "--console=write", $"--max-txn-ops={Batch}", "--bcrypt-cost=4");
         Api = new JsonClient(Url);
     }
 
-    public Task DisposeAsync()
+    public ValueTask DisposeAsync()
     {
         Api.Dispose();
         _cluster.Dispose();
-        return Task.CompletedTask;
+        return ValueTask.CompletedTask;
     }
 
     /// <summary>Calls the API, which must succeed.</summary>

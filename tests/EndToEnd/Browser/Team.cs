@@ -18,7 +18,7 @@ public sealed class Team : IAsyncLifetime
 
     internal TestCluster Cluster { get; private set; } = null!;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         using var authority = new TestCertificates(_directory.FullName);
         var issued = authority.IssueNode("node");
@@ -49,11 +49,11 @@ public sealed class Team : IAsyncLifetime
         await WhenAppliedAsync();
     }
 
-    public Task DisposeAsync()
+    public ValueTask DisposeAsync()
     {
         Cluster.Dispose();
         _directory.Delete(recursive: true);
-        return Task.CompletedTask;
+        return ValueTask.CompletedTask;
     }
 
     internal static async Task SignInAsync(IPage page, string user)

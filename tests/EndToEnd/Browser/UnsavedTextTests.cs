@@ -12,7 +12,7 @@ public sealed class UnsavedTextTests : IAsyncLifetime
 
     private Node Node => _cluster.Nodes[0];
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         await _cluster.StartAllAsync();
         using var api = new JsonClient(Node.ClientUrl);
@@ -28,10 +28,10 @@ public sealed class UnsavedTextTests : IAsyncLifetime
         }
     }
 
-    public Task DisposeAsync()
+    public ValueTask DisposeAsync()
     {
         _cluster.Dispose();
-        return Task.CompletedTask;
+        return ValueTask.CompletedTask;
     }
 
     /// <summary>A restart ends all sessions.</summary>

@@ -17,7 +17,7 @@ public sealed class Lineage : IAsyncLifetime
 
     internal Store Copy { get; private set; } = null!;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         var copy = StartAsync();
         Original = await StartAsync();
@@ -26,10 +26,10 @@ public sealed class Lineage : IAsyncLifetime
         Copy = await copy;
     }
 
-    public Task DisposeAsync()
+    public ValueTask DisposeAsync()
     {
         _clusters.ForEach(cluster => cluster.Dispose());
-        return Task.CompletedTask;
+        return ValueTask.CompletedTask;
     }
 
     internal async Task<Store> StartAsync(Store? replaced = null)

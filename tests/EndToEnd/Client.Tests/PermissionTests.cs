@@ -112,7 +112,7 @@ public sealed class PermissionTests(PermissionTests.Users users) : IClassFixture
         public Task RunAsync(string user, params string[] words) =>
             KvCtl.RunAsync([.. Flags(user), .. words]);
 
-        public async Task InitializeAsync()
+        public async ValueTask InitializeAsync()
         {
             using var authority = new TestCertificates(_cluster.Directory);
             var (certificate, key, _) = authority.IssueNode("node");
@@ -135,10 +135,10 @@ public sealed class PermissionTests(PermissionTests.Users users) : IClassFixture
             await RunAsync("root", "auth", "enable");
         }
 
-        public Task DisposeAsync()
+        public ValueTask DisposeAsync()
         {
             _cluster.Dispose();
-            return Task.CompletedTask;
+            return ValueTask.CompletedTask;
         }
     }
 }

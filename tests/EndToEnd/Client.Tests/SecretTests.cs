@@ -110,8 +110,8 @@ public sealed class SecretTests(SharedServer server)
             errors.OfType<KvException>(), one => Assert.Equal(StatusCode.FailedPrecondition, one.StatusCode));
         Assert.Null(await TrySendAsync(new RangeRequest { Key = [1] }));
 
-        Task<Exception?> TrySendAsync<T>(ApiRequest<T> request)
-            where T : Response => Record.ExceptionAsync(() => connection.Core.RunAsync(
+        async Task<Exception?> TrySendAsync<T>(ApiRequest<T> request)
+            where T : Response => await Record.ExceptionAsync(() => connection.Core.RunAsync(
             async (member, attempt) =>
             {
                 using var channel = new MemberChannel(settings, connection.Endpoints[0], member);

@@ -14,7 +14,7 @@ public sealed class SharedServer : ICollectionFixture<SharedServer>, IAsyncLifet
 
     public string ConnectionString => TestClients.Settings(Server.ConnectionString);
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         // The package copies the node to this place.
         var source = Tools.Portable;
@@ -28,7 +28,7 @@ public sealed class SharedServer : ICollectionFixture<SharedServer>, IAsyncLifet
         Client = new KvClient(ConnectionString);
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         Client.Dispose();
         await Server.DisposeAsync();

@@ -11,17 +11,17 @@ public sealed class TaskTests : IAsyncLifetime
     private readonly KvTaskOptions _recent = new(new RecentSchedule().Cron);
     private KvClient _kv = null!;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         await _cluster.StartAllAsync();
         _kv = TestClients.Client($"Endpoints={_cluster.Endpoints}");
     }
 
-    public Task DisposeAsync()
+    public ValueTask DisposeAsync()
     {
         _kv.Dispose();
         _cluster.Dispose();
-        return Task.CompletedTask;
+        return ValueTask.CompletedTask;
     }
 
     [Fact]

@@ -14,13 +14,13 @@ public sealed class ReleaseTests(TwoStores servers) : IClassFixture<TwoStores>, 
     /// <summary>The ids of the member and the cluster in hexadecimal.</summary>
     private string[] _ids = [];
 
-    public async Task InitializeAsync() => _ids =
+    public async ValueTask InitializeAsync() => _ids =
     [
         (await _ctl.RunAsync("member", "list")).Split(',')[0],
         Regex.Match(await _ctl.RunAsync("member", "list", "-w", "json", "--hex"), "\"cluster_id\":\"(.*?)\"").Groups[1].Value,
     ];
 
-    public Task DisposeAsync() => Task.CompletedTask;
+    public ValueTask DisposeAsync() => ValueTask.CompletedTask;
 
     [Fact]
     public async Task A_status_has_more_columns()

@@ -12,12 +12,13 @@ public sealed class TwoStores : IAsyncLifetime
 
     public string OtherUrl => _stores[1].Endpoints;
 
-    public Task InitializeAsync() => Task.WhenAll(_stores.Select(store => store.StartAllAsync()));
+    public async ValueTask InitializeAsync() =>
+        await Task.WhenAll(_stores.Select(store => store.StartAllAsync()));
 
-    public Task DisposeAsync()
+    public ValueTask DisposeAsync()
     {
         Array.ForEach(_stores, store => store.Dispose());
-        return Task.CompletedTask;
+        return ValueTask.CompletedTask;
     }
 }
 

@@ -7,6 +7,11 @@ using Differential;
 using Differential.Equality;
 using Differential.Log;
 
+if (Harness.XunitProgram.IsRequested(args))
+{
+    return Harness.XunitProgram.Run(args);
+}
+
 if (args.Length % 2 != 0 || args.Where((_, i) => i % 2 == 0).Except(["--requests", "--seed", "--shrink-seconds", "--users", "--log", "--shadow"]).Any())
 {
     Console.Error.WriteLine("usage: [--requests N] [--seed S] [--shrink-seconds T] [--users true] [--log 3.4|3.5] [--shadow MINUTES]");

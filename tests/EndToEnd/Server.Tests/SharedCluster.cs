@@ -2,7 +2,7 @@ using Harness;
 using Xunit;
 
 // These tests mostly wait for servers. With more tests in parallel, the servers would compete for CPU time.
-[assembly: CollectionBehavior(MaxParallelThreads = 4)]
+[assembly: Xunit.v3.Parallelization(MaxThreads = 4)]
 
 namespace ServerTests;
 
@@ -15,12 +15,12 @@ public abstract class SharedCluster(int count, params string[] flags) : IAsyncLi
     /// <summary>The client URL of the first member.</summary>
     public string Url => Cluster.Nodes[0].ClientUrl;
 
-    public Task InitializeAsync() => Cluster.StartAllAsync();
+    public async ValueTask InitializeAsync() => await Cluster.StartAllAsync();
 
-    public Task DisposeAsync()
+    public ValueTask DisposeAsync()
     {
         Cluster.Dispose();
-        return Task.CompletedTask;
+        return ValueTask.CompletedTask;
     }
 }
 

@@ -9,6 +9,11 @@ internal static class Program
 {
     public static async Task<int> Main(string[] words)
     {
+        if (Harness.XunitProgram.IsRequested(words))
+        {
+            return Harness.XunitProgram.Run(words);
+        }
+
         if (words is ["takeover", ..])
         {
             if (TakeoverOptions.Parse(words.AsSpan(1)) is { } takeover)

@@ -6,7 +6,6 @@ using Harness;
 using Torture.Hosts;
 using Torture.Workload;
 using Xunit;
-using Xunit.Abstractions;
 using Cluster = Torture.Hosts.Cluster;
 using Member = Torture.Hosts.Member;
 

@@ -17,6 +17,11 @@ internal static class Program
 
     public static int Main(string[] words)
     {
+        if (Harness.XunitProgram.IsRequested(words))
+        {
+            return Harness.XunitProgram.Run(words);
+        }
+
         var hasTasks = words.Contains("--tasks");
         if (Parse([.. words.Where(word => word is not ("simulate" or "--tasks"))]) is not { } options)
         {

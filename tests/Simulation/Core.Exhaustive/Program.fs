@@ -99,8 +99,7 @@ let private search (given: Arguments) (scenario: Scenario) : Report =
 
     report
 
-[<EntryPoint>]
-let main (words: string[]) : int =
+let private runCommand (words: string[]) : int =
     match
         parse
             {
@@ -140,3 +139,7 @@ let main (words: string[]) : int =
             $"{states:N0} states: {passed} passed, {failed} failed, {incomplete} incomplete"
 
         if passed = reports.Length then 0 else 1
+
+[<EntryPoint>]
+let main (words: string[]) : int =
+    Harness.XunitProgram.runOr runCommand words

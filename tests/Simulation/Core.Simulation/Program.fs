@@ -73,8 +73,7 @@ let private simulate (arguments: Arguments) : int =
     Console.WriteLine $"{arguments.Seeds} seeds from {arguments.From}, {failed} failed, {seconds} s"
     if failed = 0 then 0 else 1
 
-[<EntryPoint>]
-let main (words: string[]) : int =
+let private runCommand (words: string[]) : int =
     let defaults = {
         Seeds = 1000
         Lines = Simulator.linesMax
@@ -96,3 +95,7 @@ let main (words: string[]) : int =
     | ValueNone ->
         Console.Error.WriteLine usage
         2
+
+[<EntryPoint>]
+let main (words: string[]) : int =
+    Harness.XunitProgram.runOr runCommand words

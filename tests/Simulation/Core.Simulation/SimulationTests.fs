@@ -6,7 +6,6 @@ open System
 open System.Collections.Generic
 open System.IO
 open Xunit
-open Xunit.Abstractions
 
 type SimulationTests(output: ITestOutputHelper) =
     let say (text: string) =

@@ -11,7 +11,11 @@ public static class ScratchCopy
         "tests/Support/Node.Doubles", "tests/Unit/Core.FSharp.Tests",
     ];
 
-    private static readonly string[] RootFiles = ["Directory.Build.props", "Directory.Packages.props", "THIRD-PARTY-NOTICES.txt", "tests/Directory.Build.props"];
+    private static readonly string[] RootFiles =
+    [
+        "Directory.Build.props", "Directory.Packages.props", "THIRD-PARTY-NOTICES.txt",
+        "tests/Directory.Build.props", "tests/Support/XunitProgram.cs", "tests/Support/XunitProgram.fs",
+    ];
 
     /// <summary>Returns the text of the files with bugs, by relative path.</summary>
     /// <exception cref="InvalidDataException">A patch does not apply.</exception>

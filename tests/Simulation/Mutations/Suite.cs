@@ -2,8 +2,6 @@ using System.Reflection;
 using System.Runtime.Loader;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
-using Xunit.Abstractions;
-using Xunit.Sdk;
 
 namespace Kv.Mutations;
 
@@ -69,38 +67,6 @@ internal sealed record Suite(string Name, string Project, params string[] Seeds)
             return Seeds.ToDictionary(seed => seed, Func<string?> (seed) => () => Simulate(assembly.EntryPoint!, seed));
         }
 
-        var xunit = new XunitTestFramework(new NullMessageSink());
-        var executor = xunit.GetExecutor(assembly.GetName());
-        return XunitCall.Run<ITestCaseDiscoveryMessage>(call => xunit.GetDiscoverer(Reflector.Wrap(assembly)).Find(false, call, call))
-            .GroupBy(found => found.TestCase.DisplayName, found => found.TestCase)
-            .Where(cases => Regex.IsMatch(cases.Key, Filter))
-            .ToDictionary(cases => cases.Key, Func<string?> (cases) => () => XunitCall.Run<IFailureInformation>(call => executor.RunTests(cases, call, call)).FirstOrDefault()?.Messages[^1]);
-    }
-
-    /// <summary>Gives xunit its default options, and collects its messages.</summary>
-    private sealed class XunitCall : Xunit.LongLivedMarshalByRefObject, IMessageSink, ITestFrameworkDiscoveryOptions, ITestFrameworkExecutionOptions
-    {
-        private readonly List<IMessageSinkMessage> _messages = [];
-        private readonly TaskCompletionSource _end = new();
-
-        public static T[] Run<T>(Action<XunitCall> start)
-        {
-            var call = new XunitCall();
-            start(call);
-            call._end.Task.Wait();
-            return [.. call._messages.OfType<T>()];
-        }
-
-        public bool OnMessage(IMessageSinkMessage message)
-        {
-            _messages.Add(message);
-            return message is not (IDiscoveryCompleteMessage or ITestAssemblyFinished) || _end.TrySetResult();
-        }
-
-        public T GetValue<T>(string name) => default!;
-
-        public void SetValue<T>(string name, T value)
-        {
-        }
+        return XunitTests.Of(assembly, Filter);
     }
 }

@@ -22,6 +22,11 @@ internal static class Program
 
     public static int Main(string[] words)
     {
+        if (Harness.XunitProgram.IsRequested(words))
+        {
+            return Harness.XunitProgram.Run(words);
+        }
+
         if (Arguments.Parse(words) is not { } arguments)
         {
             Console.Error.WriteLine(Usage);

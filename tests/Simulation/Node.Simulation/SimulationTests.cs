@@ -6,7 +6,6 @@ using Kv.Simulation.Faults;
 using Kv.Simulation.Runs;
 using Kv.Simulation.Time;
 using Xunit;
-using Xunit.Abstractions;
 
 namespace Kv.Simulation;
 

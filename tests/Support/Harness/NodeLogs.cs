@@ -1,5 +1,5 @@
 using System.Reflection;
-using Xunit.Sdk;
+using Xunit.v3;
 
 namespace Harness;
 
@@ -50,6 +50,7 @@ internal static class NodeLogs
     [AttributeUsage(AttributeTargets.Assembly)]
     public sealed class ByTestAttribute : BeforeAfterTestAttribute
     {
-        public override void Before(MethodInfo methodUnderTest) => Test.Value = $"{methodUnderTest.ReflectedType!.Name}.{methodUnderTest.Name}";
+        public override void Before(MethodInfo methodUnderTest, IXunitTest test) =>
+            Test.Value = $"{methodUnderTest.ReflectedType!.Name}.{methodUnderTest.Name}";
     }
 }

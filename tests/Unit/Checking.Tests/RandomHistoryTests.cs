@@ -1,5 +1,3 @@
-using Xunit.Abstractions;
-
 namespace Checking.Tests;
 
 /// <summary>The checkers accept correct histories, however confusing, and detect a single error.</summary>

@@ -1,6 +1,11 @@
 // Tests all kinds of damage for all types of files, and prints a table of the results.
 using Damage;
 
+if (Harness.XunitProgram.IsRequested(args))
+{
+    return Harness.XunitProgram.Run(args);
+}
+
 var share = 1;
 var rounds = 60;
 var only = "";

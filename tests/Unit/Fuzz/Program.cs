@@ -2,6 +2,11 @@
 using System.Globalization;
 using Fuzz;
 
+if (Harness.XunitProgram.IsRequested(args))
+{
+    return Harness.XunitProgram.Run(args);
+}
+
 if (args is ["--worker", var workerTarget, var workerSeed, var seconds, var note])
 {
     Worker.Run(

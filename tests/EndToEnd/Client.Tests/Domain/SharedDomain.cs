@@ -11,12 +11,12 @@ public sealed class SharedDomain : IAsyncLifetime
 {
     internal DomainCluster Cluster { get; } = new(3, "--log-level=debug", "--cors=*");
 
-    public Task InitializeAsync() => Cluster.StartAsync();
+    public async ValueTask InitializeAsync() => await Cluster.StartAsync();
 
-    public Task DisposeAsync()
+    public ValueTask DisposeAsync()
     {
         Cluster.Dispose();
-        return Task.CompletedTask;
+        return ValueTask.CompletedTask;
     }
 
     /// <summary>Returns the Authorization header with which a browser would log in.</summary>

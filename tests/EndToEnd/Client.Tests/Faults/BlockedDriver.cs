@@ -12,6 +12,12 @@ internal sealed class BlockedDriver(Access access) : LibraryDriver(access, "bloc
 
     public static void Main(string[] args)
     {
+        if (XunitProgram.IsRequested(args))
+        {
+            Environment.ExitCode = XunitProgram.Run(args);
+            return;
+        }
+
         // WebApplicationFactory also starts its application at the assembly's entry point.
         if (args.Any(argument => argument.StartsWith("--applicationName", StringComparison.Ordinal)))
         {

@@ -22,7 +22,7 @@ public abstract class FaultyCluster(bool isEtcd, bool isCompany = false) : IAsyn
 
     private string SnapshotFile => Path.Combine(_cluster.Directory, "snapshot.db");
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         using var root = new TestCertificates(_cluster.Directory);
         using var intermediate = new TestCertificates(_cluster.Directory, "issuer", root);
@@ -45,12 +45,12 @@ public abstract class FaultyCluster(bool isEtcd, bool isCompany = false) : IAsyn
         Admin = TestClients.Client($"{_direct.ConnectionString};FailoverTimeout=1;LockTimeToLive=15");
     }
 
-    public Task DisposeAsync()
+    public ValueTask DisposeAsync()
     {
         Admin?.Dispose();
         _cluster.Dispose();
         _peers.Values.ToList().ForEach(peer => peer.Relay.Dispose());
-        return Task.CompletedTask;
+        return ValueTask.CompletedTask;
     }
 
     /// <summary>Creates one of each client. The library alone also runs against etcd.</summary>

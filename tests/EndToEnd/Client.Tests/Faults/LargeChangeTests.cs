@@ -1,5 +1,3 @@
-using Xunit.Abstractions;
-
 namespace Kv.Client.Tests.Faults;
 
 /// <summary>Three members apply large changes, while a <see cref="ChangeWitness"/> reads, watches and holds a

@@ -4,9 +4,9 @@ namespace Kv.Client.Tests.Faults;
 [Trait("Needs", "linux")]
 public abstract class LossTests(FaultyCluster cluster) : IAsyncLifetime
 {
-    public Task InitializeAsync() => cluster.RepairAsync();
+    public async ValueTask InitializeAsync() => await cluster.RepairAsync();
 
-    public Task DisposeAsync() => Task.CompletedTask;
+    public ValueTask DisposeAsync() => ValueTask.CompletedTask;
 
     [Fact]
     public async Task A_holder_without_a_majority_learns_of_the_loss_before_a_rival_gets_the_lock()

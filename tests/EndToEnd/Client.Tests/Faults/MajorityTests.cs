@@ -7,9 +7,9 @@ namespace Kv.Client.Tests.Faults;
 [Trait("Needs", "linux")]
 public abstract class MajorityTests(FaultyCluster cluster) : IAsyncLifetime
 {
-    public Task InitializeAsync() => cluster.RepairAsync();
+    public async ValueTask InitializeAsync() => await cluster.RepairAsync();
 
-    public Task DisposeAsync() => Task.CompletedTask;
+    public ValueTask DisposeAsync() => ValueTask.CompletedTask;
 
     [Fact]
     public Task The_leader_is_killed() => SurviveAsync(leader => Task.Run(leader.Kill));

@@ -29,7 +29,7 @@ public sealed class RestoreTests : IAsyncLifetime
 
     private string SnapshotFile => Path.Combine(_cluster.Directory, "snapshot.db");
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         Own(_cluster);
         _log = Own(new TestLog());
@@ -41,14 +41,14 @@ public sealed class RestoreTests : IAsyncLifetime
         await RunAsync(Member, "snapshot", "save", SnapshotFile);
     }
 
-    public Task DisposeAsync()
+    public ValueTask DisposeAsync()
     {
         while (_owned.TryPop(out var owned))
         {
             owned.Dispose();
         }
 
-        return Task.CompletedTask;
+        return ValueTask.CompletedTask;
     }
 
     [Fact]

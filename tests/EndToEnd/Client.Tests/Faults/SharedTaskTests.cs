@@ -28,13 +28,13 @@ public sealed class SharedTaskTests : IAsyncLifetime
 
     private List<string[]> Starts => Lines.FindAll(line => line is ["start", _, _]);
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _cluster = await TestCluster.StartAsync(3, Elections.AsShipped);
         await File.WriteAllTextAsync(LogPath, "");
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await KillAllAsync();
         _cluster.Dispose();

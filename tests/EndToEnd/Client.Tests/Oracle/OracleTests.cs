@@ -1,5 +1,3 @@
-using Xunit.Abstractions;
-
 namespace Kv.Client.Tests.Oracle;
 
 /// <summary>Runs ordinary scripts with the previous release and with this one. Each script must leave the
@@ -97,17 +95,17 @@ public sealed class OracleTests(OracleTests.Releases releases, ITestOutputHelper
 
         internal Release Current { get; private set; } = null!;
 
-        public async Task InitializeAsync()
+        public async ValueTask InitializeAsync()
         {
             Previous = await Release.StartAsync($"{DocsPage.Repository}/artifacts/previous/0.8.0");
             Current = await Release.StartAsync($"{DocsPage.Repository}/artifacts");
         }
 
-        public Task DisposeAsync()
+        public ValueTask DisposeAsync()
         {
             Previous?.Dispose();
             Current?.Dispose();
-            return Task.CompletedTask;
+            return ValueTask.CompletedTask;
         }
     }
 }

@@ -60,7 +60,7 @@ public sealed class PackageTests(PackageTests.Application application, FaultyClu
         private readonly string _directory = Directory.CreateTempSubdirectory("kv-app-").FullName;
         private readonly List<ServerProcess> _started = [];
 
-        public async Task InitializeAsync()
+        public async ValueTask InitializeAsync()
         {
             // Other packages come from the cache, and ours must not end up in it.
             var cache = (await Command.RunAsync("dotnet", "nuget", "locals", "global-packages", "--list")).Split(": ")[1].Trim();
@@ -82,11 +82,11 @@ public sealed class PackageTests(PackageTests.Application application, FaultyClu
             await Command.RunAsync("dotnet", "build", _directory, "-warnaserror", "--disable-build-servers");
         }
 
-        public Task DisposeAsync()
+        public ValueTask DisposeAsync()
         {
             _started.ForEach(process => process.Dispose());
             Directory.Delete(_directory, recursive: true);
-            return Task.CompletedTask;
+            return ValueTask.CompletedTask;
         }
 
         internal ServerProcess Start(params string[] arguments)

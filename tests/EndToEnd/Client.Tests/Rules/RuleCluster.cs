@@ -34,7 +34,7 @@ public sealed class RuleCluster : IAsyncLifetime
 
     internal string Directory => _cluster.Directory;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _cluster = await TestCluster.StartAsync(1, "--console=write", "--bcrypt-cost=4");
         await KvCtl.RunAsync(
@@ -45,11 +45,11 @@ public sealed class RuleCluster : IAsyncLifetime
         _taskRecord = (await Admin.GetAsync("kv-tasks/model/record"))!.Value;
     }
 
-    public Task DisposeAsync()
+    public ValueTask DisposeAsync()
     {
         List<IDisposable?> parts = [.. _hosts.Values, .. _clients.Values, .. _relays.Values, Admin, _cluster];
         parts.ForEach(part => part?.Dispose());
-        return Task.CompletedTask;
+        return ValueTask.CompletedTask;
     }
 
     internal WriteRelay RelayOf(string surface) => _relays.GetOrAdd(surface, _ => new(Url));

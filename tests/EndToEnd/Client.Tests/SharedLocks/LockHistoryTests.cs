@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using Xunit.Abstractions;
 
 namespace Kv.Client.Tests.SharedLocks;
 
@@ -21,17 +20,17 @@ public sealed class LockHistoryTests(ITestOutputHelper output) : IAsyncLifetime
     private long _clock;
     private long _failover = long.MaxValue;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         await _cluster.StartAllAsync();
         _admin = TestClients.Client($"Endpoints={_cluster.Endpoints};FailoverTimeout=2");
     }
 
-    public Task DisposeAsync()
+    public ValueTask DisposeAsync()
     {
         _admin?.Dispose();
         _cluster.Dispose();
-        return Task.CompletedTask;
+        return ValueTask.CompletedTask;
     }
 
     [Theory]

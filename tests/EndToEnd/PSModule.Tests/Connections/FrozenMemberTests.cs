@@ -8,7 +8,7 @@ namespace PSModule.Tests.Connections;
 
 /// <summary>The first of two members accepts connections, but stops responding. Operations have a limit of a
 /// day, so a command ends only if it leaves that member by itself.</summary>
-public sealed class FrozenMemberTests : IAsyncLifetime, IDisposable
+public sealed class FrozenMemberTests : IAsyncLifetime
 {
     private const string Connect =
         "$null = Connect-KvCluster $a, $b -Credential $c -OperationTimeoutSeconds 1d -ConnectionTimeoutSeconds 3 -WaitSec 120";
@@ -25,15 +25,14 @@ public sealed class FrozenMemberTests : IAsyncLifetime, IDisposable
     public FrozenMemberTests() =>
         (_first, _second) = (new(request => _firstReply(request)), new(request => _secondReply(request)));
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await _first.DisposeAsync();
         await _second.DisposeAsync();
+        _shell.Dispose();
     }
-
-    public void Dispose() => _shell.Dispose();
 
     [Fact]
     public async Task A_login_reaches_the_other_member()

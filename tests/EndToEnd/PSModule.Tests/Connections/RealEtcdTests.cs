@@ -9,7 +9,7 @@ using PSModule.Tests.Hosting;
 
 namespace PSModule.Tests.Connections;
 
-public abstract class RealEtcdTests : IAsyncLifetime, IDisposable
+public abstract class RealEtcdTests : IAsyncLifetime
 {
     private readonly Shell _shell = new();
     private readonly ServerProcess _etcd;
@@ -27,19 +27,18 @@ public abstract class RealEtcdTests : IAsyncLifetime, IDisposable
         ], new Dictionary<string, string> { ["ETCD_ELECTION_TIMEOUT"] = "1000" });
     }
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         await Eventually.Holds(() => _shell.Run("$null = Connect-KvCluster $a", _client).Errors.Count == 0, "etcd answers");
         _shell.Run("$null = Wait-KvCluster").WithoutErrors();
     }
 
-    public Task DisposeAsync() => Task.CompletedTask;
-
-    public void Dispose()
+    public ValueTask DisposeAsync()
     {
         GC.SuppressFinalize(this);
         _etcd.Dispose();
         _shell.Dispose();
+        return ValueTask.CompletedTask;
     }
 
     [Fact]

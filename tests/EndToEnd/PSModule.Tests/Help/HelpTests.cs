@@ -54,7 +54,7 @@ public sealed class HelpTests
             static id => Assert.Contains(id, Surface.ErrorIdTests.All));
         Assert.All(
             Regex.Matches(text, @"about_Kv\w*").Select(static m => m.Value),
-            static other => Assert.Contains(other, Topics));
+            static other => Assert.Contains(other, Topics.Select(static topic => topic.Data)));
     }
 
     [Fact]

@@ -9,7 +9,7 @@ namespace PSModule.Tests.Keys;
 
 /// <summary>How the wait for a lock ends. A fake gateway has the lock "a" with a holder (lease 1) and the
 /// waiter (lease 2). Locks.Tests.ps1 has the cases with a real node.</summary>
-public sealed class LockTurnTests : IAsyncLifetime, IDisposable
+public sealed class LockTurnTests : IAsyncLifetime
 {
     private const string Holder = """{"key":"YS8x","lease":"1","create_revision":"3","mod_revision":"3"}""";
     private const string Waiter = """{"key":"YS8y","lease":"2","create_revision":"4","mod_revision":"4"}""";
@@ -42,11 +42,13 @@ public sealed class LockTurnTests : IAsyncLifetime, IDisposable
 
     private static KvCall Endless => new(TimeSpan.FromDays(1), CancellationToken.None);
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public Task DisposeAsync() => _gateway.DisposeAsync().AsTask();
-
-    public void Dispose() => _client.Dispose();
+    public async ValueTask DisposeAsync()
+    {
+        await _gateway.DisposeAsync();
+        _client.Dispose();
+    }
 
     [Fact]
     public async Task A_waiter_behind_a_proxy_that_buffers_the_watch_notices_its_turn()

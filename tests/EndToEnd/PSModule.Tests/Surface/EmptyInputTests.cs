@@ -10,7 +10,7 @@ namespace PSModule.Tests.Surface;
 
 [Collection(nameof(Sandbox))]
 [Trait("Needs", "linux")]
-public sealed class EmptyInputTests : IAsyncLifetime, IDisposable
+public sealed class EmptyInputTests : IAsyncLifetime
 {
     private const string Inputs = "$null, '', @(), @($null), @('')";
 
@@ -20,11 +20,9 @@ public sealed class EmptyInputTests : IAsyncLifetime, IDisposable
 
     public static TheoryData<string> Names => [.. Commands.Types.Keys];
 
-    public Task InitializeAsync() => _sandbox.InitializeAsync();
+    public ValueTask InitializeAsync() => _sandbox.InitializeAsync();
 
-    public Task DisposeAsync() => _sandbox.DisposeAsync();
-
-    public void Dispose() => _sandbox.Dispose();
+    public ValueTask DisposeAsync() => _sandbox.DisposeAsync();
 
     [Theory]
     [MemberData(nameof(Names))]

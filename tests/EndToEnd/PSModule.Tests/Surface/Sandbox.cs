@@ -13,7 +13,7 @@ namespace PSModule.Tests.Surface;
 [CollectionDefinition(nameof(Sandbox), DisableParallelization = true)]
 public sealed class SandboxCollection;
 
-public sealed partial class Sandbox : IAsyncLifetime, IDisposable
+public sealed partial class Sandbox : IAsyncLifetime
 {
     /// <summary>A part of the request for the changes after the only one.</summary>
     internal const string LaterChanges = "\"min_revision\":\"2\"";
@@ -110,16 +110,12 @@ public sealed partial class Sandbox : IAsyncLifetime, IDisposable
         return Varying().Replace(string.Join("\n", effects.SelectMany(static lines => lines)), "#");
     }
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         _shell.Run("Get-KvConnection | Disconnect-KvCluster");
         await _gateway.DisposeAsync();
-    }
-
-    public void Dispose()
-    {
         _shell.Dispose();
         foreach (var (name, value) in _environment)
         {

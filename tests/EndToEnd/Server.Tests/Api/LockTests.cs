@@ -8,12 +8,12 @@ namespace ServerTests;
 /// themselves.</summary>
 [Trait("Tier", "faults")]
 [Trait("Tier", "ci")]
-public sealed class LockTests(ThreeNodes three) : IClassFixture<ThreeNodes>, IAsyncLifetime, IDisposable
+public sealed class LockTests(ThreeNodes three) : IClassFixture<ThreeNodes>, IAsyncLifetime
 {
     private readonly JsonClient[] _members = [.. three.Cluster.Nodes.Select(node => new JsonClient(node.ClientUrl))];
 
     /// <summary>Revokes the leases of the previous test, and so releases its locks: all tests use the same lease ids.</summary>
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         foreach (var lease in await LeasesAsync())
         {
@@ -21,14 +21,14 @@ public sealed class LockTests(ThreeNodes three) : IClassFixture<ThreeNodes>, IAs
         }
     }
 
-    public Task DisposeAsync() => Task.CompletedTask;
-
-    public void Dispose()
+    public ValueTask DisposeAsync()
     {
         foreach (var member in _members)
         {
             member.Dispose();
         }
+
+        return ValueTask.CompletedTask;
     }
 
     [Fact]

@@ -27,7 +27,7 @@ public partial class ReferencePair : IAsyncLifetime
 
     public string EtcdUrl => $"http://127.0.0.1:{_ports[2]}";
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _kv = ServerProcess.Start(Tools.KvNode, Flags("kv", _ports[0], _ports[1]));
         _etcd = ServerProcess.Start(Tools.Etcd, Flags("etcd", _ports[2], _ports[3]));
@@ -35,12 +35,12 @@ public partial class ReferencePair : IAsyncLifetime
         await _etcd.WhenReadyAsync();
     }
 
-    public Task DisposeAsync()
+    public ValueTask DisposeAsync()
     {
         _kv?.Dispose();
         _etcd?.Dispose();
         Directory.Delete(_directory, recursive: true);
-        return Task.CompletedTask;
+        return ValueTask.CompletedTask;
     }
 
     /// <summary>Runs an etcdctl command on both servers; output and exit code must be equal.</summary>

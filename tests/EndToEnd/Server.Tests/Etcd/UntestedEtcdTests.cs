@@ -11,7 +11,7 @@ namespace ServerTests;
 /// <summary>Tests a learner in a cluster of an etcd release that kvnode has not been tested with. The cluster is a real etcd 3.5
 /// behind a proxy that changes the release in its responses.</summary>
 [Trait("Tier", "interop")]
-public sealed class UntestedEtcdTests : IAsyncLifetime, IDisposable
+public sealed class UntestedEtcdTests : IAsyncLifetime
 {
     private const string Release = "3.8.0";
 
@@ -39,7 +39,7 @@ public sealed class UntestedEtcdTests : IAsyncLifetime, IDisposable
         _proxy.Run(PassAsync);
     }
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         await _proxy.StartAsync();
         await _etcd.Start().WhenReadyAsync();
@@ -47,10 +47,9 @@ public sealed class UntestedEtcdTests : IAsyncLifetime, IDisposable
         await Membership.AddAsync(_etcd.ClientUrl, _own);
     }
 
-    public async Task DisposeAsync() => await _proxy.DisposeAsync();
-
-    public void Dispose()
+    public async ValueTask DisposeAsync()
     {
+        await _proxy.DisposeAsync();
         _own.Dispose();
         _etcd.Dispose();
         _http.Dispose();

@@ -3,7 +3,6 @@ using Google.Protobuf;
 using Grpc.Core;
 using Harness;
 using Xunit;
-using Xunit.Abstractions;
 
 namespace ServerTests;
 

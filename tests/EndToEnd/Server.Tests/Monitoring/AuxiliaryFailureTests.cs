@@ -11,7 +11,7 @@ namespace ServerTests;
 
 /// <summary>A node keeps serving when its backup or tracing fails, and reports the failure.</summary>
 [Trait("Tier", "interop")]
-public sealed class AuxiliaryFailureTests : IAsyncLifetime, IDisposable
+public sealed class AuxiliaryFailureTests : IAsyncLifetime
 {
     private readonly TestCluster _cluster = TestCluster.Plan(1);
     private readonly HttpClient _http = new();
@@ -34,16 +34,15 @@ public sealed class AuxiliaryFailureTests : IAsyncLifetime, IDisposable
 
     private string AwsConfig => Path.Combine(_cluster.Directory, "aws-config");
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         await _server.StartAsync();
         Node.Launcher = [.. ObjectStore.Isolated(_cluster.Directory, ServerUrl), $"AWS_CONFIG_FILE={AwsConfig}"];
     }
 
-    public Task DisposeAsync() => _server.DisposeAsync().AsTask();
-
-    public void Dispose()
+    public async ValueTask DisposeAsync()
     {
+        await _server.DisposeAsync();
         _http.Dispose();
         _cluster.Dispose();
     }

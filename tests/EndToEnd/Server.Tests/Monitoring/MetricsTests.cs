@@ -10,7 +10,7 @@ namespace ServerTests;
 
 /// <summary>The names, types and values of the metrics of real members.</summary>
 [Trait("Tier", "interop")]
-public sealed partial class MetricsTests : IAsyncLifetime, IDisposable
+public sealed partial class MetricsTests : IAsyncLifetime
 {
     /// <summary>The metrics that the official dashboard and the alert mixin use, with their types.</summary>
     private static readonly (string Name, string Type)[] Official =
@@ -106,14 +106,14 @@ public sealed partial class MetricsTests : IAsyncLifetime, IDisposable
     private readonly HttpClient _http = new();
     private TestCluster _cluster = null!;
 
-    public async Task InitializeAsync() => _cluster = await TestCluster.StartAsync(3, "--metrics", "extensive");
+    public async ValueTask InitializeAsync() =>
+        _cluster = await TestCluster.StartAsync(3, "--metrics", "extensive");
 
-    public Task DisposeAsync() => Task.CompletedTask;
-
-    public void Dispose()
+    public ValueTask DisposeAsync()
     {
         _http.Dispose();
         _cluster.Dispose();
+        return ValueTask.CompletedTask;
     }
 
     [Fact]

@@ -26,9 +26,9 @@ public sealed class RecoveryTests : IAsyncLifetime
     private readonly List<string> _played = [];
     private TestHosts _hosts = null!;
 
-    public async Task InitializeAsync() => _hosts = await TestHosts.MakeAsync(3);
+    public async ValueTask InitializeAsync() => _hosts = await TestHosts.MakeAsync(3);
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         for (var host = 0; host < 3; host++)
         {

@@ -15,7 +15,7 @@ public sealed class WarningTests : IAsyncLifetime
     private readonly string _directory = Directory.CreateTempSubdirectory("kv für A, B ").FullName;
     private WebApplication _feeds = null!;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         var url = $"http://127.0.0.1:{Ports.Free(1)[0]}";
         var builder = WebApplication.CreateSlimBuilder();
@@ -53,7 +53,7 @@ public sealed class WarningTests : IAsyncLifetime
         void Serve(string path, string json) => _feeds.MapGet(path, context => context.Response.WriteAsync(json));
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await _feeds.DisposeAsync();
         Directory.Delete(_directory, recursive: true);

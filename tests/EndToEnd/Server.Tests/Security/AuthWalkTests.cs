@@ -12,7 +12,6 @@ using Harness;
 using V3Electionpb;
 using V3Lockpb;
 using Xunit;
-using Xunit.Abstractions;
 using Protos = Own::Kv.Common.Protos;
 
 namespace ServerTests;

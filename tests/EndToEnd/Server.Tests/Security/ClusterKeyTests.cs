@@ -15,12 +15,12 @@ public sealed class ClusterKeyTests : IAsyncLifetime
 
     private readonly string _directory = Directory.CreateTempSubdirectory("kv-key-").FullName;
 
-    public Task InitializeAsync() => RunAsync(Tools.KvNode, "cluster-key @kv.key");
+    public async ValueTask InitializeAsync() => await RunAsync(Tools.KvNode, "cluster-key @kv.key");
 
-    public Task DisposeAsync()
+    public ValueTask DisposeAsync()
     {
         Directory.Delete(_directory, recursive: true);
-        return Task.CompletedTask;
+        return ValueTask.CompletedTask;
     }
 
     [Fact]

@@ -17,7 +17,7 @@ public sealed class PeerAuthorityTests : IAsyncLifetime
 
     private string[] Flags => [.. Regex.Matches(Recipe, @"\n\| `(--[^`]+)`").SelectMany(row => Arguments(row.Groups[1].Value))];
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         foreach (Match command in Regex.Matches(Recipe, "kvnode (certificate [^`\n]+)"))
         {
@@ -25,10 +25,10 @@ public sealed class PeerAuthorityTests : IAsyncLifetime
         }
     }
 
-    public Task DisposeAsync()
+    public ValueTask DisposeAsync()
     {
         Directory.Delete(_directory, recursive: true);
-        return Task.CompletedTask;
+        return ValueTask.CompletedTask;
     }
 
     [Fact]

@@ -63,16 +63,16 @@ public sealed class CrashingProgram : IAsyncLifetime
 
     public string Program => Path.Combine(Folder, "out", "crash");
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         await File.WriteAllTextAsync(Path.Combine(Folder, "crash.csproj"), Project);
         await File.WriteAllTextAsync(Path.Combine(Folder, "Program.cs"), Source);
         await Command.RunAsync("dotnet", "publish", Folder, "-o", $"{Folder}/out", "--disable-build-servers");
     }
 
-    public Task DisposeAsync()
+    public ValueTask DisposeAsync()
     {
         Directory.Delete(Folder, recursive: true);
-        return Task.CompletedTask;
+        return ValueTask.CompletedTask;
     }
 }

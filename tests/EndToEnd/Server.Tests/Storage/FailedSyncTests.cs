@@ -6,7 +6,7 @@ namespace ServerTests;
 
 /// <summary>No program reports a file as saved if the disk fails to sync it or its directory.</summary>
 [Trait("Tier", "interop")]
-public sealed class FailedSyncTests : IAsyncLifetime, IDisposable
+public sealed class FailedSyncTests : IAsyncLifetime
 {
     private const string IOError = "5";
     private const string Unsupported = "22";
@@ -19,7 +19,7 @@ public sealed class FailedSyncTests : IAsyncLifetime, IDisposable
 
     private string Root => Path.Combine(_cluster.Directory, "saved");
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         Directory.CreateDirectory(Root);
         var library = Path.Combine(_cluster.Directory, "failing-sync.so");
@@ -27,12 +27,11 @@ public sealed class FailedSyncTests : IAsyncLifetime, IDisposable
         (Node.Environment["LD_PRELOAD"], Node.Environment["SYNC_ROOT"]) = (library, Root);
     }
 
-    public Task DisposeAsync() => Task.CompletedTask;
-
-    public void Dispose()
+    public ValueTask DisposeAsync()
     {
         _http.Dispose();
         _cluster.Dispose();
+        return ValueTask.CompletedTask;
     }
 
     [Theory]

@@ -2,7 +2,6 @@ using Etcdserverpb;
 using Google.Protobuf;
 using Harness;
 using Xunit;
-using Xunit.Abstractions;
 
 namespace ServerTests;
 

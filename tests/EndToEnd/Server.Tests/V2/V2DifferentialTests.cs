@@ -1,7 +1,6 @@
 using System.Globalization;
 using Harness;
 using Xunit;
-using Xunit.Abstractions;
 
 namespace ServerTests.V2;
 

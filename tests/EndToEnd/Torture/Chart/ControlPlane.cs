@@ -5,7 +5,7 @@ using Xunit;
 namespace Torture.Chart;
 
 /// <summary>A real kube-apiserver, which stores its data in a kvnode, and its controllers.</summary>
-public sealed class ControlPlane : IAsyncLifetime, IDisposable
+public sealed class ControlPlane : IAsyncLifetime
 {
     private const string Controllers = "statefulset,job,disruption,garbagecollector,namespace,endpointslice,"
         + "persistentvolume-binder,pvc-protection,pv-protection";
@@ -24,7 +24,7 @@ public sealed class ControlPlane : IAsyncLifetime, IDisposable
     /// <summary>The namespace prod.</summary>
     internal Workspace Prod { get; private set; } = null!;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         var ports = Ports.Free(3);
         var token = RandomNumberGenerator.GetHexString(32);
@@ -83,9 +83,7 @@ public sealed class ControlPlane : IAsyncLifetime, IDisposable
         Prod = await Workspace.CreateAsync(this, "prod");
     }
 
-    public Task DisposeAsync() => Task.CompletedTask;
-
-    public void Dispose()
+    public ValueTask DisposeAsync()
     {
         Api?.Dispose();
         while (_started.TryPop(out var started))
@@ -94,6 +92,7 @@ public sealed class ControlPlane : IAsyncLifetime, IDisposable
         }
 
         Directory.Delete(Folder, recursive: true);
+        return ValueTask.CompletedTask;
     }
 
     /// <summary>Starts a program that runs as long as the control plane.</summary>

@@ -5,7 +5,7 @@ namespace Torture.Chart;
 
 /// <summary>Kubernetes on one machine: the control plane, containerd, the kubelet, services, DNS and volumes.
 /// It starts only inside run.sh, which also ends its containers.</summary>
-public sealed class Machine : IAsyncLifetime, IDisposable
+public sealed class Machine : IAsyncLifetime
 {
     /// <summary>Pods reach the tests at this address, which run.sh adds.</summary>
     public const string Address = "192.0.2.1";
@@ -25,7 +25,7 @@ public sealed class Machine : IAsyncLifetime, IDisposable
 
     private static string[] Ctr => [$"--address={Socket}", "--namespace=k8s.io"];
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         Assert.True(
             Environment.GetEnvironmentVariable("KV_MACHINE") is { Length: > 0 },
@@ -47,9 +47,7 @@ public sealed class Machine : IAsyncLifetime, IDisposable
             "the machine is ready");
     }
 
-    public Task DisposeAsync() => Task.CompletedTask;
-
-    public void Dispose() => Kubernetes.Dispose();
+    public ValueTask DisposeAsync() => Kubernetes.DisposeAsync();
 
     internal static string FolderOf(string volume) => $"/var/lib/volumes/{volume}";
 

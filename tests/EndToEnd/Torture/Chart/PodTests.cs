@@ -1,6 +1,5 @@
 using Harness;
 using Xunit;
-using Xunit.Abstractions;
 
 namespace Torture.Chart;
 

@@ -5,7 +5,6 @@ using Etcdserverpb;
 using Harness;
 using Torture.Workload;
 using Xunit;
-using Xunit.Abstractions;
 
 namespace Torture.Chart;
 

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Fills artifacts/windows with the programs that run.sh needs. Run "dotnet tool restore" first.
-# usage: build.sh [PART...]     tools (.NET, PowerShell, Pester and xunit), kvnode, kvctl or module; the default is all of them
+# usage: build.sh [PART...]     tools (.NET, PowerShell and Pester), kvnode, kvctl or module; the default is all of them
 set -euo pipefail
 cd "$(dirname "$0")/../../../.."
 export DOTNET_ROLL_FORWARD=Major # "dotnet pwsh" is built for .NET 10.
@@ -15,15 +15,13 @@ build_tools() {
   dotnet restore $project -v quiet
   packages=$(property NuGetPackageRoot)
   version=$(property BundledNETCoreAppPackageVersion)
-  rm -rf $out/{dotnet,pwsh,Pester,xunit}
+  rm -rf $out/{dotnet,pwsh,Pester}
   for name in Microsoft.{NETCore,AspNetCore,WindowsDesktop}.App; do
     mkdir -p "$out/dotnet/shared/$name/$version"
     find "$packages/${name,,}.runtime.win-x64/$version/runtimes" -type f ! -name '*.resources.dll' \
       -exec cp -t "$out/dotnet/shared/$name/$version" {} +
   done
   install -D -t "$out/dotnet/host/fxr/$version" "$out/dotnet/shared/Microsoft.NETCore.App/$version/hostfxr.dll"
-  cp -r "$packages/xunit.runner.console/2.9.3/tools/net6.0" $out/xunit
-  dotnet msbuild $project -t:Launcher -p:Console="$PWD/$out/xunit/xunit.console"
   cp -r "$(dotnet pwsh -NoProfile -Command '$PSHOME')/../win" $out/pwsh
   cp -r "$(property PkgPester)/tools" $out/Pester
   # Pester would ask these cmdlets for the name of the system, and they fail under Wine.

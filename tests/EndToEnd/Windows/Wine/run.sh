@@ -1,9 +1,16 @@
 #!/usr/bin/env bash
 # Runs Pester files, or a built xunit project, on a new Wine machine. Run "scripts/dev/install.sh wine" and build.sh first.
-# usage: run.sh REPORT PATH...     paths are relative to the repository; options of xunit's console may follow a project
+# usage: run.sh REPORT PATH...     paths are relative to the repository; options of xunit may follow a project
 set -euo pipefail
 report=$(realpath "${1:?usage: run.sh REPORT PATH...}")
 cd "$(dirname "$0")/../../../.."
+tests=$2/bin/Release/net11.0/${2##*/}
+if [ -e "$tests.dll" ]; then
+  # There is no SDK for dotnet test, so the test program runs directly. Its copy must be in the repository.
+  copy=artifacts/windows/${2##*/}
+  rm -rf "$copy" && cp -r "${tests%/*}" "$copy"
+  dotnet msbuild tests/EndToEnd/Windows/Wine/Packages.proj -v:quiet -t:Launcher -p:Folder="$PWD/$copy" -p:Program="${2##*/}"
+fi
 wine=$PWD/artifacts/wine/usr/lib/wine
 work=$(mktemp -d)
 # Debian's Wine crashes if TMPDIR is set.
@@ -35,17 +42,11 @@ done
 ln -s "$PWD"/artifacts/windows/{dotnet,pwsh} "$WINEPREFIX/drive_c/Program Files"
 export WINEPATH='C:\Program Files\pwsh'
 
-tests=$2/bin/Release/net11.0/${2##*/}
 if [ -e "$tests.dll" ]; then
-  # There is no SDK for dotnet test. The copy must be in the repository, and xunit's console next to the tests.
-  copy=artifacts/windows/${2##*/}
-  rm -rf "$copy" && mkdir "$copy" && cp artifacts/windows/xunit/*.{dll,exe} "$copy" && cp -r "${tests%/*}/." "$copy"
-  [ ! -d "$copy/runtimes/win" ] || cp "$copy"/runtimes/win/lib/*/*.dll "$copy"
-  cp "$tests.runtimeconfig.json" "$copy/xunit.console.runtimeconfig.json"
   omitted=()
-  for trait in Needs=linux Wine=unsupported Runs=alone Tier={faults,interop,system,packages,long}; do omitted+=(-notrait "$trait"); done
+  for trait in Needs=linux Wine=unsupported Runs=alone Tier={faults,interop,system,packages,long}; do omitted+=(-trait- "$trait"); done
   export KVNODE=Z:$PWD/artifacts/windows/kvnode/kvnode.exe
-  "$wine/wine64" "$copy/xunit.console.exe" "$copy/${2##*/}.dll" "${omitted[@]}" -nunit "Z:$report" "${@:3}"
+  "$wine/wine64" "$copy/${2##*/}.exe" "${omitted[@]}" -result-trx "Z:$report" "${@:3}"
   exit
 fi
 

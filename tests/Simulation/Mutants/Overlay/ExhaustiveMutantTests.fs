@@ -3,10 +3,9 @@ namespace Kv.Core.Exhaustive
 open Kv.Core
 open Kv.PlantedBugs
 open Xunit
-open Xunit.Abstractions
 
 // A planted bug affects the whole process.
-[<assembly: CollectionBehavior(DisableTestParallelization = true)>]
+[<assembly: Xunit.v3.Parallelization(Mode = Xunit.Sdk.ParallelMode.None)>]
 do ()
 
 [<Trait("Tier", "mutants")>]

@@ -1,10 +1,9 @@
 using Kv.PlantedBugs;
 using Kv.Simulation.Runs;
 using Xunit;
-using Xunit.Abstractions;
 
 // A planted bug affects the whole process.
-[assembly: CollectionBehavior(DisableTestParallelization = true)]
+[assembly: Xunit.v3.Parallelization(Mode = Xunit.Sdk.ParallelMode.None)]
 
 namespace Kv.Simulation;
 

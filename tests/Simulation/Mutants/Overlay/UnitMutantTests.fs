@@ -5,13 +5,23 @@ open Kv.Core
 open Kv.PlantedBugs
 open Xunit
 open Xunit.Sdk
+open Xunit.v3
 
 // A planted bug affects the whole process.
-[<assembly: CollectionBehavior(DisableTestParallelization = true)>]
+[<assembly: Parallelization(Mode = ParallelMode.None)>]
 do ()
 
 [<Trait("Tier", "mutants")>]
 type UnitMutantTests() =
+    let rowsOf (test: MethodInfo) (source: DataAttribute) =
+        // Outside of a discovery, the attribute does not know the class of its method.
+        match box source with
+        | :? ITypeAwareDataAttribute as aware when isNull aware.MemberType ->
+            aware.MemberType <- test.DeclaringType
+        | _ -> ()
+
+        source.GetData(test, DisposalTracker()).AsTask().Result
+
     /// Runs the fact with this name, or all rows of the theory.
     let run (name: string) =
         let test =
@@ -23,7 +33,10 @@ type UnitMutantTests() =
         let rows =
             match test.GetParameters() with
             | [||] -> Seq.singleton [||]
-            | _ -> test.GetCustomAttributes<DataAttribute>() |> Seq.collect _.GetData(test)
+            | _ ->
+                test.GetCustomAttributes<DataAttribute>()
+                |> Seq.collect (rowsOf test)
+                |> Seq.map _.GetData()
 
         for row in rows do
             test.Invoke(null, BindingFlags.DoNotWrapExceptions, null, row, null) |> ignore

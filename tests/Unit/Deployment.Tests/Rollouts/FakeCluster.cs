@@ -112,9 +112,9 @@ public abstract class RolloutTestBase : IAsyncLifetime
     /// <summary>A rollout blocks its thread, so the members must not need the test's context.</summary>
     private protected FakeCluster Cluster { get; } = Task.Run(() => new FakeCluster()).Result;
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync() => await Cluster.DisposeAsync();
+    public async ValueTask DisposeAsync() => await Cluster.DisposeAsync();
 
     private protected Rollout Update(string sessions) =>
         Cluster.Run(sessions, facts => UpdatePlan.For(facts, Given.Update));

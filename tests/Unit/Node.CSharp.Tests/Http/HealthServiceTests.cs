@@ -11,9 +11,9 @@ public sealed class HealthServiceTests : IAsyncLifetime
 
     private RunningNode _node = null!;
 
-    public async Task InitializeAsync() => _node = await RunningNode.StartAsync();
+    public async ValueTask InitializeAsync() => _node = await RunningNode.StartAsync();
 
-    public Task DisposeAsync() => _node.DisposeAsync().AsTask();
+    public ValueTask DisposeAsync() => _node.DisposeAsync();
 
     [Fact]
     public async Task The_server_is_serving_and_other_names_are_not_found()

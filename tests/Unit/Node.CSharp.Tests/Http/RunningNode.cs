@@ -124,7 +124,7 @@ public sealed class NodeFixture : IAsyncLifetime
 {
     internal RunningNode Node { get; private set; } = null!;
 
-    public async Task InitializeAsync() => Node = await RunningNode.StartAsync();
+    public async ValueTask InitializeAsync() => Node = await RunningNode.StartAsync();
 
-    public Task DisposeAsync() => Node.DisposeAsync().AsTask();
+    public ValueTask DisposeAsync() => Node.DisposeAsync();
 }

@@ -17,13 +17,13 @@ public sealed class EpollTransportTests : IAsyncLifetime
 {
     private IConnectionListener _listener = null!;
 
-    public async Task InitializeAsync() =>
+    public async ValueTask InitializeAsync() =>
         _listener = await new EpollTransport(
                 Microsoft.Extensions.Options.Options.Create(new SocketTransportOptions()), new TransportMemoryPool(),
                 DescriptorReserve.Create(isInternal: false), NullLogger<EpollTransport>.Instance)
             .BindAsync(new IPEndPoint(IPAddress.Loopback, 0));
 
-    public async Task DisposeAsync() => await _listener.DisposeAsync();
+    public async ValueTask DisposeAsync() => await _listener.DisposeAsync();
 
     [Theory]
     [InlineData(false)]

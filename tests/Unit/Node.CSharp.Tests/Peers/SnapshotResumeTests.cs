@@ -12,7 +12,7 @@ namespace Kv.Node.Tests.Peers;
 
 /// <summary>Sends real states between two peer ports, over a link that is cut.</summary>
 [Trait("Tier", "extended")]
-public sealed class SnapshotResumeTests : IAsyncLifetime, IDisposable
+public sealed class SnapshotResumeTests : IAsyncLifetime
 {
     private const int CutAfter = 300_000;
 
@@ -31,15 +31,14 @@ public sealed class SnapshotResumeTests : IAsyncLifetime, IDisposable
 
     private double ReceiverFailures => _receiver.Metrics.ForPeer("2", "1").SnapshotReceiveFailures.Value;
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await _sender.DisposeAsync();
         await _receiver.DisposeAsync();
+        _link.Dispose();
     }
-
-    public void Dispose() => _link.Dispose();
 
     [Theory]
     [InlineData(500, false)]

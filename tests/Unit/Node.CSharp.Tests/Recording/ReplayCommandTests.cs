@@ -24,7 +24,7 @@ public sealed class RecordedCluster : IAsyncLifetime
 
     internal string Next { get; private set; } = "";
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         var leader = await _cluster.LeaderAsync();
         Leader = NameOf(leader.Context.MemberId);
@@ -39,7 +39,7 @@ public sealed class RecordedCluster : IAsyncLifetime
         }
     }
 
-    public async Task DisposeAsync() => await _cluster.DisposeAsync();
+    public async ValueTask DisposeAsync() => await _cluster.DisposeAsync();
 
     private string NameOf(ulong id) => _cluster.Engines[0]!.Store.State.Members.Single(member => member.Id == id).Name;
 }

@@ -23,7 +23,7 @@ public sealed class ResponseMemoryTests : IAsyncLifetime
 
     private NodeMetrics Metrics => _node.Engine.Context.Metrics;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _node = await RunningNode.StartAsync(configure: options => options with { ResponseMemoryBytes = 32_000_000 });
         foreach (var numbers in Enumerable.Range(0, Keys).Chunk(10))
@@ -41,7 +41,7 @@ public sealed class ResponseMemoryTests : IAsyncLifetime
             "the values are on disk");
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await using var node = _node;
         await Eventually.Holds(() => Metrics.ResponseBytes.Value == 0, "all memory is returned");

@@ -133,7 +133,7 @@ public sealed class DotnetDocsTests(DotnetDocsTests.SecureNode node) : IClassFix
 
         internal EtcdClient Connect() => DotnetDocsTests.Connect(_cluster.Endpoints, _authorityFile, "root", Password);
 
-        public async Task InitializeAsync()
+        public async ValueTask InitializeAsync()
         {
             using var certificates = new TestCertificates(_cluster.Directory);
             _authorityFile = certificates.AuthorityFile;
@@ -148,10 +148,10 @@ public sealed class DotnetDocsTests(DotnetDocsTests.SecureNode node) : IClassFix
             await client.AuthEnableAsync(new AuthEnableRequest());
         }
 
-        public Task DisposeAsync()
+        public ValueTask DisposeAsync()
         {
             _cluster.Dispose();
-            return Task.CompletedTask;
+            return ValueTask.CompletedTask;
         }
     }
 }

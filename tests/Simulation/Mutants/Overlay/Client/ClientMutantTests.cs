@@ -2,7 +2,7 @@ using Kv.PlantedBugs;
 using Xunit;
 
 // A planted bug affects the whole process.
-[assembly: CollectionBehavior(DisableTestParallelization = true)]
+[assembly: Xunit.v3.Parallelization(Mode = Xunit.Sdk.ParallelMode.None)]
 
 namespace Kv.ClientSimulation;
 

@@ -5,15 +5,17 @@ using static Kv.Node.Tests.Storage.Backups.TestBackup;
 
 namespace Kv.Node.Tests.Storage.Backups;
 
-public sealed class BackupRestoreTests : IAsyncLifetime, IDisposable
+public sealed class BackupRestoreTests : IAsyncLifetime
 {
     private readonly TestBackup _backup = new();
 
-    public Task InitializeAsync() => _backup.SnapshotAsync();
+    public async ValueTask InitializeAsync() => await _backup.SnapshotAsync();
 
-    public Task DisposeAsync() => Task.CompletedTask;
-
-    public void Dispose() => _backup.Dispose();
+    public ValueTask DisposeAsync()
+    {
+        _backup.Dispose();
+        return ValueTask.CompletedTask;
+    }
 
     /// <summary>The log contains every kind of command, and continues after midnight.</summary>
     [Fact]

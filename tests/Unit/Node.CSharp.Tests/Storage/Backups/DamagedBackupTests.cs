@@ -11,13 +11,13 @@ using Xunit;
 namespace Kv.Node.Tests.Storage.Backups;
 
 /// <summary>The keys a to f are in a snapshot, two in each part. Each of x, y and z is in a piece of the log after it.</summary>
-public sealed class DamagedBackupTests : IAsyncLifetime, IDisposable
+public sealed class DamagedBackupTests : IAsyncLifetime
 {
     private readonly TestBackup _backup = new();
     private readonly List<LogPieceName> _pieces = [];
     private SnapshotManifest _manifest = null!;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         foreach (var key in "abcdef")
         {
@@ -34,9 +34,11 @@ public sealed class DamagedBackupTests : IAsyncLifetime, IDisposable
         }
     }
 
-    public Task DisposeAsync() => Task.CompletedTask;
-
-    public void Dispose() => _backup.Dispose();
+    public ValueTask DisposeAsync()
+    {
+        _backup.Dispose();
+        return ValueTask.CompletedTask;
+    }
 
     [Fact]
     public async Task The_only_snapshot_survives_the_loss_of_any_object()

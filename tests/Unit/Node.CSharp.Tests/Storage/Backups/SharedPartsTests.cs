@@ -2,7 +2,6 @@ using Kv.Core.Apply;
 using Kv.Node.Options;
 using Kv.Node.Storage.Backups;
 using Xunit;
-using Xunit.Abstractions;
 
 namespace Kv.Node.Tests.Storage.Backups;
 
