@@ -14,8 +14,7 @@ internal static class ColumnText
     private const string Red = "\u001b[31m";
     private const string Reset = "\u001b[0m";
 
-    /// <summary>Windows PowerShell keeps colors in redirected output. PowerShell 7.2 counts their escape
-    /// sequences as text, so it cuts off states and shifts columns.</summary>
+    /// <summary>Windows PowerShell would keep colors in redirected output.</summary>
     private static readonly bool HasColors = typeof(PSObject).Assembly.GetName().Version >= new Version(7, 4);
 
     /// <summary>Green is for good states, yellow for transitional or degraded ones, and red for bad

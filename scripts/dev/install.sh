@@ -17,10 +17,9 @@
 #   arm64       a cross compiler, and glibc 2.28 in artifacts/arm64; needs micromamba or conda
 #   wine        Wine 10, in artifacts/wine
 #   pwsh        the official build of PowerShell 7.6, in artifacts/pwsh; needs micromamba or conda
-#   pwsh72      PowerShell 7.2 with .NET 6, in artifacts/pwsh72; needs only the .NET SDK
 #   pwsh74      PowerShell 7.4 with .NET 8, in artifacts/pwsh74; needs only the .NET SDK
 set -euo pipefail
-usage=$(sed -n '3,21s/^# //p' "$0")
+usage=$(sed -n '3,20s/^# //p' "$0")
 cd "$(dirname "$0")/../.."
 
 fail() {
@@ -106,8 +105,6 @@ unpack_pwsh() { # directory, version of PowerShell, version of .NET
   chmod 755 "$1/pwsh"
   echo "$2 $3" >"$1/installed"
 }
-
-install_pwsh72() { unpack_pwsh artifacts/pwsh72 7.2.24 6.0.36; }
 
 install_pwsh74() { unpack_pwsh artifacts/pwsh74 7.4.22 8.0.31; }
 

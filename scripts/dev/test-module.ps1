@@ -1,7 +1,7 @@
 #!/usr/bin/env pwsh
 # Runs the module's Pester tests (tests/EndToEnd/Pester) on a shared cluster.
 #   dotnet tool restore; DOTNET_ROLL_FORWARD=Major dotnet pwsh scripts/dev/test-module.ps1 [FILE...] [-Tier TIER] [-ResultPath FILE]
-# It also runs in PowerShell 7.2 and Windows PowerShell 5.1, for example: artifacts/pwsh72/pwsh scripts/dev/test-module.ps1
+# It also runs in PowerShell 7.4 and Windows PowerShell 5.1, for example: artifacts/pwsh74/pwsh scripts/dev/test-module.ps1
 # ResultPath is a report file in NUnit 2.5 format. The exit code is 1 if a test failed.
 [CmdletBinding(PositionalBinding = $false)]
 param(

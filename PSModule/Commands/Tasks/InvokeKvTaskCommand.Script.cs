@@ -45,7 +45,7 @@ public sealed partial class InvokeKvTaskCommand
         "ProgramExitedWithNonZeroCode" => "If that code is not a failure, set "
             + "$PSNativeCommandUseErrorActionPreference = $false before the program, and end the script file "
             + "with 'exit 0'. For a program that a module runs, set the global variable.",
-        "NativeCommandError" => "Before version 7.2, PowerShell treats a line on a redirected standard error "
+        "NativeCommandError" => "Windows PowerShell treats a line on a redirected standard error "
             + "as an error. Set $ErrorActionPreference = 'Continue' around the program, or run the program "
             + "with -FilePath.",
         _ => null,

@@ -16,7 +16,7 @@ internal static class TextFile
         using var reader = new StreamReader(new MemoryStream(file), Strict);
         try
         {
-            // In PowerShell 7.2, the reader drops an incomplete last character, so it only reads the mark.
+            // Windows PowerShell's reader drops an incomplete last character, so it only reads the mark.
             reader.Peek();
             var text = reader.CurrentEncoding.GetString(file);
 

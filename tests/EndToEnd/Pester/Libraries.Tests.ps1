@@ -22,7 +22,7 @@ BeforeAll {
 Describe 'The assembly <_>' -ForEach 'Kv.dll', 'Kv.Formats.dll' -Tag Extended {
     BeforeAll { $name = $_ }
 
-    It 'uses only members that the Newtonsoft.Json of PowerShell 7.2.0 has' -Tag Core, NotOnWine {
+    It 'uses only members that Newtonsoft.Json 13.0.1 has' -Tag Core, NotOnWine {
         $packages = dotnet msbuild "$PSScriptRoot/../../Support/Harness" -getProperty:NuGetPackageRoot
         $context = [Runtime.Loader.AssemblyLoadContext]::new($name)
         $null = $context.LoadFromAssemblyPath((Convert-Path "$packages/newtonsoft.json/13.0.1/lib/netstandard2.0/Newtonsoft.Json.dll"))

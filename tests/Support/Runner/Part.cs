@@ -31,7 +31,7 @@ internal sealed record Part(
             "clients domain", "Tier=domain"),
         new("long", 15, "long variants, large scenarios of the checker, random seeds",
             Filter: "Tier=long"),
-        new("shells", 15, "the module's specs in PowerShell 7.2 and 7.4", "pwsh72 pwsh74"),
+        new("shells", 10, "the module's specs in PowerShell 7.4", "pwsh74"),
         new("remoting", 45, "clusters that the module installs over SSH",
             "conda etcd compiler system machines previous"),
         new("releases", 12, "scripts and locks of 0.8.0, and a rolling upgrade", "previous", "Tier=releases"),
@@ -46,7 +46,7 @@ internal sealed record Part(
 
     /// <summary>What --ci runs of shells.</summary>
     private static readonly Part OldestShell =
-        new("oldest-shell", 1, "the main specs in PowerShell 7.2", "pwsh72");
+        new("oldest-shell", 1, "the main specs in PowerShell 7.4", "pwsh74");
 
     /// <summary>The clusters of --ci use the native build. Linux users get it, and its quick start saves
     /// more time than its compilation takes.</summary>

@@ -120,7 +120,6 @@ internal sealed class Suites(IReadOnlyList<Part> chosen)
 
         ("remoting", Clusters, OnMachines(
             "Remoting", "Certificates", "Cluster", "Disasters", "Drill", "Replacement", "Years")),
-        ("shells", Clusters, InShell("Pester-7.2", "pwsh72")),
         ("shells", Clusters, InShell("Pester-7.4", "pwsh74")),
         Live("interop", "Server.Tests", "-interop"),
         Live("system packages", "Server.Tests", "-root", isRoot: true),
@@ -147,7 +146,7 @@ internal sealed class Suites(IReadOnlyList<Part> chosen)
         Live("interop", "Browser"),
         Live("interop", "Differential"),
         Live("standard extended interop", "Client.Tests"),
-        ("oldest-shell", Clusters, InShell("Pester-7.2-short", "pwsh72", MainSpecs)),
+        ("oldest-shell", Clusters, InShell("Pester-7.4-short", "pwsh74", MainSpecs)),
         ("system remoting", Clusters, OnMachines("Remoting-short", "Install")),
         ("native", Clusters, OnMachines("Remoting-builds", "Builds")),
 
