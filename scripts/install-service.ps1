@@ -178,17 +178,13 @@ if ($isEdited) {
         else { [System.IO.File]::WriteAllText($temporary, '# Every flag in kvnode --help is a valid key here.') }
         # An existing member may have its data in the default folder. With data in System32, kvnode refuses to start.
         $hasData = (Get-PathSetting data-dir $temporary) -or (Test-Path "$data/*.kv", "$env:SystemRoot/System32/*.kv" | Where-Object { $_ })
-        $namesKey = (Get-PathSetting cluster-key-file $temporary) -eq 'kv.key'
         $changes = @(
             if ($HostName) { "host=$HostName" }
             if ($Join) { "join=$($Join -join ',')" }
-            if ($ClusterKeyFile -and -not $namesKey) { 'cluster-key-file=kv.key' }
+            if ($ClusterKeyFile) { 'cluster-key-file=kv.key' }
             if ($ClusterKeyFile -and -not $hasData) { 'data-dir=data' }
         )
-        # A complete file needs no edit-config, so a rollback can install a kvnode that lacks the command.
-        if ($changes) {
-            Invoke-Node ('edit-config "{0}" --set "{1}"' -f $temporary, ($changes -join '" --set "'))
-        }
+        Invoke-Node ('edit-config "{0}" --set "{1}"' -f $temporary, ($changes -join '" --set "'))
         $edited = [System.IO.File]::ReadAllBytes($temporary)
     }
     finally { Remove-Item -LiteralPath $temporary }

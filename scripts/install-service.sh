@@ -88,13 +88,10 @@ if [ -n "$key$join$host" ]; then
   fi
   changes=(${host:+"--set=host=$host"} ${join:+"--set=join=$join"})
   if [ -n "$key" ]; then
-    [ "$(path_setting cluster-key-file "$config")" = $installed_key ] ||
-      changes+=("--set=cluster-key-file=$installed_key")
+    changes+=("--set=cluster-key-file=$installed_key")
     grep -Eqi "^[^#]*data-dir[\"' ]*:" "$config" || changes+=("--set=data-dir=$state/data")
   fi
-  # A complete file needs no edit-config, so a rollback can install a kvnode that lacks the command.
-  [ ${#changes[@]} = 0 ] || run_kvnode edit-config "$config" "${changes[@]}" ||
-    fail "cannot add settings to $base"
+  run_kvnode edit-config "$config" "${changes[@]}" || fail "cannot add settings to $base"
 fi
 if [ -n "$key" ]; then
   # This also rejects an invalid key before it replaces the installed one.

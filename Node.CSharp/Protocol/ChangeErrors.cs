@@ -44,7 +44,7 @@ internal static class ChangeErrors
     /// <param name="reason">Which member prevents changes.</param>
     public static EtcdException NotEnabled(string reason) => new(
         StatusCode.Unimplemented,
-        $"etcdserver: large changes need Kv 0.7.0 or later on every member, but {reason}");
+        $"etcdserver: large changes need kvnode on every member, but {reason}");
 
     /// <param name="items">The plural name of what is counted.</param>
     public static EtcdException TooMany(string items, long count, long limit) => Invalid(

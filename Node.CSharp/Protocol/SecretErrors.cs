@@ -26,7 +26,7 @@ internal static class SecretErrors
 
     /// <param name="reason">Which member prevents secrets.</param>
     public static EtcdException NotEnabled(string reason) => new(
-        StatusCode.Unimplemented, $"etcdserver: secrets need Kv 0.8.0 or later on every member, but {reason}");
+        StatusCode.Unimplemented, $"etcdserver: secrets need kvnode on every member, but {reason}");
 
     /// <param name="part">What exceeds the limit, as the subject of a sentence.</param>
     /// <param name="limit">The limit with its unit.</param>

@@ -228,7 +228,7 @@ internal sealed partial class Machine(IMachineSession session, MachineFacts fact
             Files = new Hashtable
             {
                 ["settings/kv.key"] = key,
-                ["settings/kvnode.yaml"] = next.CompleteSettings.ToBytes(),
+                ["settings/kvnode.yaml"] = next.Settings.ToBytes(),
                 ["settings/check.yaml"] = toCheck.With("data-dir", null).With("wal-dir", null)
                     .With("cluster-key-file", "kv.key").ToBytes(),
             },

@@ -5,6 +5,7 @@ using Kv.Common.Net;
 using Kv.Core.Apply;
 using Kv.Core.Auth;
 using Kv.Core.Mvcc;
+using Kv.Core.Rules;
 using Kv.Node.Api.Identity;
 using Kv.Node.Api.Identity.Kerberos;
 using Kv.Node.Engine.Membership;
@@ -39,11 +40,11 @@ internal sealed class SignOuts(ReplicatedStore store, RpcGate gate, ITokens toke
         var now = TimeProvider.System.GetUtcNow();
         var ended = new EndedToken(caller.Name, DigestOf(text), ExpiryOf(text, now));
         store.ThrowIfClientsAreTurnedAway();
-        if (await releases.FindObstacleAsync(ReleaseGate.Changes, token) is { } obstacle)
+        if (await releases.FindObstacleAsync(ReleaseRules.Previous, token) is { } obstacle)
         {
             throw new EtcdException(
                 StatusCode.FailedPrecondition,
-                $"auth: ending a login needs Kv 0.7.0 or later on every member, but {obstacle}");
+                $"auth: ending a login needs kvnode on every member, but {obstacle}");
         }
 
         var command = Command.NewTokenEnd(ended, now.ToUnixTimeSeconds());

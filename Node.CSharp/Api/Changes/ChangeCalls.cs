@@ -3,6 +3,7 @@ using Kv.Core.Apply;
 using Kv.Core.Auth;
 using Kv.Core.Changes;
 using Kv.Core.Mvcc;
+using Kv.Core.Rules;
 using Kv.Node.Api.Grpc;
 using Kv.Node.Api.Kv;
 using Kv.Node.Api.Responses;
@@ -148,7 +149,7 @@ internal sealed class ChangeCalls(
         Wire.ApplyRequest request, Caller caller, CallToken token)
     {
         StoreErrors.ThrowIfAny(store.State.Auth.CheckUser(caller));
-        if (await releases.FindObstacleAsync(ReleaseGate.Changes, token) is { } obstacle)
+        if (await releases.FindObstacleAsync(ReleaseRules.Previous, token) is { } obstacle)
         {
             throw ChangeErrors.NotEnabled(obstacle);
         }

@@ -4,6 +4,7 @@ using Kv.Common.Protos.Security;
 using Kv.Core.Apply;
 using Kv.Core.Auth;
 using Kv.Core.Mvcc;
+using Kv.Core.Rules;
 using Kv.Node.Api.Auth;
 using Kv.Node.Api.Grpc;
 using Kv.Node.Engine.Membership;
@@ -87,11 +88,11 @@ internal sealed class SecurityCalls(
         var isCorrect =
             await logins.VerifyAsync(user.Name, request.OldPassword, user.PasswordHash, client, token);
         Require(isCorrect, "the old password is wrong");
-        if (await releases.FindObstacleAsync(ReleaseGate.Secrets, token) is { } obstacle)
+        if (await releases.FindObstacleAsync(ReleaseRules.Previous, token) is { } obstacle)
         {
             throw new EtcdException(
                 StatusCode.FailedPrecondition,
-                $"auth: only root can change passwords until all members run Kv 0.8.0: {obstacle}");
+                $"auth: only root can change passwords while {obstacle}");
         }
 
         var hash = await passwords.HashAsync(request.Password, token);

@@ -20,12 +20,6 @@ internal sealed class ReleaseGate(
 {
     public static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
 
-    /// <summary>The release that has introduced changes, sign-outs and the records of revisions.</summary>
-    public static readonly Version Changes = new(0, 7, 0);
-
-    /// <summary>The release that has introduced secrets, and the change of one's own password.</summary>
-    public static readonly Version Secrets = new(0, 8, 0);
-
     private static readonly Version Own = Version.Parse(ProductVersion.Product);
 
     /// <summary>A member that is down must not hold up a start for longer.</summary>
@@ -80,7 +74,7 @@ internal sealed class ReleaseGate(
 
         if (ReleaseRules.FindOlder(state, needed) is { } older)
         {
-            return $"member {older.Name} has not reported that release";
+            return $"member {older.Name} has not reported release {needed}";
         }
 
         await EnableChangesAsync(token);

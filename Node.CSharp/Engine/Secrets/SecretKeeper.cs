@@ -1,6 +1,7 @@
 using Kv.Core.Apply;
 using Kv.Core.Auth;
 using Kv.Core.Mvcc;
+using Kv.Core.Rules;
 using Kv.Core.Secrets;
 using Kv.Node.Diagnostics;
 using Kv.Node.Engine.Membership;
@@ -160,7 +161,7 @@ internal sealed class SecretKeeper(
     /// as durable as the log, whichever members it reaches here.</summary>
     private async Task<ulong> CreateDataKeyAsync(CallToken token)
     {
-        if (await releases.FindObstacleAsync(ReleaseGate.Secrets, token) is { } obstacle)
+        if (await releases.FindObstacleAsync(ReleaseRules.Previous, token) is { } obstacle)
         {
             throw SecretErrors.NotEnabled(obstacle);
         }

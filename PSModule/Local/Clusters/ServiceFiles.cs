@@ -13,11 +13,10 @@ internal static class ServiceFiles
     public const string LinuxInstaller = "install-service.sh";
     public const string WindowsInstaller = "install-service.ps1";
     public const string LinuxDataDirectory = "/var/lib/kvnode/data";
-    public const string LinuxKeyFile = "/etc/kvnode/kv.key";
 
     private static readonly string[] InstallerFiles = [Unit, LinuxInstaller, WindowsInstaller];
 
-    public static string PathOf(string name) => Client.ModuleFolder.PathOf("service", name);
+    public static string PathOf(string name) => Libraries.ModuleFolder.PathOf("service", name);
 
     /// <summary>Returns the script that runs a step on another machine. The signatures of the files are
     /// removed, because PowerShell refuses code that follows a signature.</summary>

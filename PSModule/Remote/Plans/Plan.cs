@@ -61,20 +61,6 @@ internal sealed record Installation(MachineFacts Machine, ProgramOffer? Programs
         && !Machine.IsEdited
         && Settings.ToString() == Machine.Settings?.ToString();
 
-    /// <summary>The settings, including those that the installer would otherwise add with kvnode
-    /// edit-config. The kvnode of the previous release lacks that command.</summary>
-    public SettingsText CompleteSettings
-    {
-        get
-        {
-            var (key, data) = Machine.IsWindows
-                ? ("kv.key", "data")
-                : (ServiceFiles.LinuxKeyFile, ServiceFiles.LinuxDataDirectory);
-            var settings = Settings.With("cluster-key-file", key);
-            return IsUpdate ? settings : settings.With("data-dir", settings["data-dir"] ?? data);
-        }
-    }
-
     /// <summary>A rollback also undoes the operator's edits, unless they have moved the member or its
     /// data.</summary>
     public SettingsText PreviousSettings =>

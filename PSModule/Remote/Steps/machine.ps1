@@ -17,8 +17,6 @@ if ($onWindows) {
 else {
     $programs, $settings, $state = '/usr/local/bin/kvnode.d', '/etc/kvnode', '/var/lib/kvnode'
     $exe, $lockFile, $work = '', '/run/kvnode-setup.lock', '/usr/local/lib/kvnode'
-    # Releases up to 0.6.0 keep their programs here. The cmdlets must see their version to refuse them.
-    if ([IO.Directory]::Exists($work)) { $programs = $work }
 }
 # Programs may not be allowed to run from the folder for temporary files.
 $stage = "$work.stage"

@@ -136,18 +136,6 @@ public sealed class ScriptTests
         """);
 
     [Fact]
-    [Trait("Tier", "ci")]
-    public Task The_installer_needs_no_edit_config_for_complete_settings() => RunAsync("""
-        mkdir old machine
-        artifacts/kvnode/kvnode cluster-key machine/kv.key
-        printf '#!/bin/sh\n[ "$1" != edit-config ] && exec %s "$@"\n' $PWD/artifacts/kvnode/kvnode >old/kvnode
-        chmod +x old/kvnode
-        printf 'cluster-key-file: /etc/kvnode/kv.key\ndata-dir: /var/lib/kv\n' >machine/kvnode.yaml
-        scripts/install-service.sh --no-start --from old --config machine
-        diff machine/kvnode.yaml /etc/kvnode/kvnode.yaml
-        """);
-
-    [Fact]
     public Task The_replay_demo_runs_and_deletes_no_other_files() => RunAsync("""
         scripts/show-replay.sh | grep 'all with the same result'
         scripts/show-replay.sh docs && exit 1
