@@ -1,4 +1,3 @@
-using DnsClient;
 using Kv.Common.Peers.Discovery;
 
 namespace Kv.Ctl.Connecting;
@@ -12,20 +11,14 @@ internal static class SrvDiscovery
     /// <exception cref="CtlException">There are no records, or the name server cannot be reached.</exception>
     public static async Task<IReadOnlyList<string>> FindAsync(string domain, string suffix, bool isInsecure)
     {
-        var servers = ResolverConfiguration.NameServers();
-        if (servers.Count == 0)
-        {
-            throw new CtlException(ExitCode.Error, $"cannot look up the SRV records of {domain}: this machine has no name server configured");
-        }
-
-        var resolver = new LookupClient(new LookupClientOptions([.. servers]));
         var (names, problems) = (new List<string>(), new List<string>());
         foreach (var (service, scheme) in isInsecure ? [("etcd-client-ssl", "https"), ("etcd-client", "http")] : new[] { ("etcd-client-ssl", "https") })
         {
             var name = $"_{service}{(suffix.Length > 0 ? $"-{suffix}" : "")}._tcp.{domain}";
-            if (await SrvLookup.SearchAsync(resolver, name, problems, default) is { Length: > 0 } found)
+            if (await SrvLookup.SearchAsync(name, problems, default) is { Length: > 0 } found)
             {
-                return [.. found.OrderBy(record => record.Priority).Select(record => $"{scheme}://{record.Target.Value.TrimEnd('.')}:{record.Port}")];
+                var ordered = found.OrderBy(record => record.Priority);
+                return [.. ordered.Select(one => $"{scheme}://{one.Target.TrimEnd('.')}:{one.Port}")];
             }
 
             names.Add(name);

@@ -22,7 +22,7 @@ internal static class InitialClusterFinder
 
         if (discovery.Srv.Length > 0)
         {
-            var members = await SrvDiscovery.OfThisMachine(options).FindAsync(token);
+            var members = await new SrvDiscovery(options).FindAsync(token);
             logger.DiscoveryDone(discovery.Srv, UrlList.ShowCluster(members));
             return options with { InitialCluster = members, InitialClusterGiven = true };
         }

@@ -1,28 +1,15 @@
 using System.Net;
 using System.Net.Sockets;
-using DnsClient;
 using Kv.Common.Peers.Discovery;
 using Kv.Node.Options;
-using SrvRecord = DnsClient.Protocol.SrvRecord;
 
 namespace Kv.Node.Peers.Discovery;
 
 /// <summary>Discovers the initial cluster through DNS: the SRV records of a domain list its members. This member's
 /// record is the one whose host resolves to an address it advertises. The other members are named by number, because
 /// DNS does not contain member names.</summary>
-internal sealed class SrvDiscovery(ILookupClient dns, NodeOptions options)
+internal sealed class SrvDiscovery(NodeOptions options)
 {
-    /// <summary>Creates a search that uses this machine's name servers.</summary>
-    /// <exception cref="DiscoveryException">No name server is configured.</exception>
-    public static SrvDiscovery OfThisMachine(NodeOptions options)
-    {
-        var servers = ResolverConfiguration.NameServers();
-        return servers.Count > 0
-            ? new SrvDiscovery(new LookupClient(new LookupClientOptions([.. servers])), options)
-            : throw new DiscoveryException(
-                $"error querying DNS SRV records for the {options.Discovery.Srv} domain: this machine has no name server configured");
-    }
-
     /// <summary>Looks up the members.</summary>
     /// <exception cref="DiscoveryException">There are no records, or this member is not among them.</exception>
     public async Task<IReadOnlyList<InitialMember>> FindAsync(CancellationToken token)
@@ -34,7 +21,7 @@ internal sealed class SrvDiscovery(ILookupClient dns, NodeOptions options)
         foreach (var (service, scheme) in new[] { ($"_etcd-server-ssl{suffix}", "https"), ($"_etcd-server{suffix}", "http") })
         {
             var name = $"{service}._tcp.{options.Discovery.Srv}";
-            foreach (var record in await SrvLookup.SearchAsync(dns, name, problems, token))
+            foreach (var record in await SrvLookup.SearchAsync(name, problems, token))
             {
                 members.Add(await MemberOfAsync(record, scheme, own, members.Count, token));
             }
@@ -56,7 +43,7 @@ internal sealed class SrvDiscovery(ILookupClient dns, NodeOptions options)
     private async Task<InitialMember> MemberOfAsync(
         SrvRecord record, string scheme, HashSet<IPEndPoint> own, int number, CancellationToken token)
     {
-        var host = record.Target.Value.TrimEnd('.');
+        var host = record.Target.TrimEnd('.');
         var url = new Uri($"{scheme}://{host}:{record.Port}");
         var isSelf = options.InitialAdvertisePeerUrls.Any(mine => mine.OriginalString == url.OriginalString)
             || (await ResolveAsync(host, token)).Any(address => own.Contains(new IPEndPoint(address, record.Port)));
@@ -76,7 +63,7 @@ internal sealed class SrvDiscovery(ILookupClient dns, NodeOptions options)
         return own;
     }
 
-    private async Task<IPAddress[]> ResolveAsync(string host, CancellationToken token)
+    private static async Task<IPAddress[]> ResolveAsync(string host, CancellationToken token)
     {
         if (IPAddress.TryParse(host, out var literal))
         {
@@ -85,11 +72,12 @@ internal sealed class SrvDiscovery(ILookupClient dns, NodeOptions options)
 
         try
         {
-            var answer = await dns.QueryAsync(host, QueryType.A, cancellationToken: token);
-            var addresses = answer.Answers.AddressRecords().Select(record => record.Address).ToArray();
+            // The hosts file comes second, because it often maps the machine's own name to 127.0.1.1.
+            var answer = await Dns.ResolveAddressesAsync(host, AddressFamily.InterNetwork, token);
+            var addresses = answer.Records.Select(record => record.Address).ToArray();
             return addresses.Length > 0 ? addresses : await Dns.GetHostAddressesAsync(host, token);
         }
-        catch (Exception problem) when (problem is DnsResponseException or SocketException)
+        catch (Exception problem) when (problem is SocketException or ArgumentException)
         {
             return [];
         }

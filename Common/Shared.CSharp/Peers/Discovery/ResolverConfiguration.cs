@@ -1,42 +1,16 @@
 using System.Globalization;
 using System.Net;
-using System.Net.NetworkInformation;
-using DnsClient;
 
 namespace Kv.Common.Peers.Discovery;
 
-/// <summary>Reads name servers and search domains from resolv.conf(5). The system's resolver only looks up addresses,
-/// but DNS discovery needs SRV records.</summary>
+/// <summary>Reads the search domains from resolv.conf(5), because .NET does not apply them to SRV
+/// records.</summary>
 internal static class ResolverConfiguration
 {
     private const string Configuration = "/etc/resolv.conf";
 
     /// <summary>Returns the full names to try for a name, in order, based on this machine's configuration.</summary>
     public static IReadOnlyList<string> NamesFor(string name) => NamesFor(name, ReadLines(), Dns.GetHostName());
-
-    /// <summary>Returns this machine's name servers; empty if none is configured.</summary>
-    public static IReadOnlyCollection<NameServer> NameServers()
-    {
-        try
-        {
-            // The library finds none if the loopback interface is the only one.
-            return NameServers(ReadLines()) is { Count: > 0 } listed
-                ? listed
-                : NameServer.ResolveNameServers(skipIPv6SiteLocal: true, fallbackToGooglePublicDns: false);
-        }
-        catch (Exception unconfigured) when (unconfigured is InvalidOperationException or NetworkInformationException or IOException or AggregateException)
-        {
-            return [];
-        }
-    }
-
-    public static IReadOnlyList<NameServer> NameServers(IEnumerable<string> configuration) =>
-    [
-        .. configuration.Select(WordsOf)
-            .Select(words => words is ["nameserver", var text, ..] && IPAddress.TryParse(text, out var address) ? address : null)
-            .OfType<IPAddress>()
-            .Select(address => new NameServer(address)),
-    ];
 
     /// <summary>Returns the full names to try for a name, in order, based on the given configuration.</summary>
     public static IReadOnlyList<string> NamesFor(string name, IEnumerable<string> configuration, string hostName)

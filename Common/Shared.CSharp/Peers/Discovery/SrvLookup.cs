@@ -1,6 +1,5 @@
+using System.Net;
 using System.Net.Sockets;
-using DnsClient;
-using DnsClient.Protocol;
 
 namespace Kv.Common.Peers.Discovery;
 
@@ -8,14 +7,14 @@ namespace Kv.Common.Peers.Discovery;
 internal static class SrvLookup
 {
     /// <summary>Returns the records of the first full name that has any, in the order of their targets.</summary>
-    /// <param name="dns">The name servers.</param>
     /// <param name="name">The name, such as _etcd-client._tcp.example.com.</param>
     /// <param name="problems">Receives the reason for each name without records.</param>
-    public static async Task<SrvRecord[]> SearchAsync(ILookupClient dns, string name, List<string> problems, CancellationToken token)
+    public static async Task<SrvRecord[]> SearchAsync(
+        string name, List<string> problems, CancellationToken token)
     {
         foreach (var full in ResolverConfiguration.NamesFor(name))
         {
-            if (await QueryAsync(dns, full, problems, token) is { Length: > 0 } records)
+            if (await QueryAsync(full, problems, token) is { Length: > 0 } records)
             {
                 return records;
             }
@@ -24,20 +23,21 @@ internal static class SrvLookup
         return [];
     }
 
-    private static async Task<SrvRecord[]> QueryAsync(ILookupClient dns, string name, List<string> problems, CancellationToken token)
+    private static async Task<SrvRecord[]> QueryAsync(
+        string name, List<string> problems, CancellationToken token)
     {
         try
         {
-            var answer = await dns.QueryAsync(name, QueryType.SRV, cancellationToken: token);
-            if (answer.HasError)
+            var answer = await Dns.ResolveSrvAsync(name, token);
+            if (answer.ResponseCode != DnsResponseCode.NoError)
             {
-                problems.Add($"{name}: {answer.ErrorMessage}");
+                problems.Add($"{name}: the name server answers {answer.ResponseCode}");
             }
 
-            return [.. answer.Answers.SrvRecords().OrderBy(record => record.Target.Value, StringComparer.Ordinal)
-                .ThenBy(record => record.Port)];
+            var byTarget = answer.Records.OrderBy(record => record.Target, StringComparer.Ordinal);
+            return [.. byTarget.ThenBy(record => record.Port)];
         }
-        catch (Exception problem) when (problem is DnsResponseException or SocketException)
+        catch (Exception problem) when (problem is SocketException or ArgumentException)
         {
             problems.Add($"{name}: {problem.Message.ReplaceLineEndings(" ")}");
             return [];

@@ -1,4 +1,4 @@
-// Tests the configured name servers and search domains.
+// Tests the configured search domains.
 using Kv.Common.Peers.Discovery;
 using Xunit;
 
@@ -13,10 +13,4 @@ public sealed class ResolverConfigurationTests
     [InlineData("_s._tcp.kv", "nameserver 127.0.0.1", "_s._tcp.kv _s._tcp.kv.host.test")]
     public void Names_are_tried_as_resolv_conf_says(string name, string configuration, string expected) =>
         Assert.Equal(expected.Split(' '), ResolverConfiguration.NamesFor(name, configuration.Split('\n'), "me.host.test"));
-
-    [Fact]
-    public void Name_servers_are_those_of_resolv_conf() => Assert.Equal(
-        ["127.0.0.53:53", "[fd00::1]:53"],
-        ResolverConfiguration.NameServers(["# nameserver 10.0.0.1", "nameserver\t127.0.0.53 # local", "nameserver fd00::1", "nameserver none", "search a.test"])
-            .Select(server => $"{(server.Address.Contains(':') ? $"[{server.Address}]" : server.Address)}:{server.Port}"));
 }
