@@ -90,7 +90,7 @@ internal sealed partial class NodeStorage : IDisposable
                 StartPlan.Join => await join!(disk, token),
                 StartPlan.Discover => await Bootstrap.FindOriginAsync(
                     await search.DiscoverAsync(options, logger, token), search, token),
-                _ => null,
+                StartPlan.Recover => null,
             };
             if (origin?.State is { AppliedIndex: > 0 } restored)
             {

@@ -7,7 +7,7 @@ using Kv.Node.Storage.Snapshots;
 namespace Kv.Node.Engine.Startup;
 
 /// <summary>What a start does, as the <see cref="StartInspection"/> has decided.</summary>
-internal abstract record StartPlan
+internal closed record StartPlan
 {
     /// <summary>Continue as the member in the data directory.</summary>
     /// <param name="Entries">The entries after the snapshot; null if they have not been read.</param>

@@ -4,7 +4,7 @@ using Kv.PowerShell.Local;
 namespace Kv.PowerShell.Remote;
 
 /// <summary>One change of a plan. <see cref="Rollout"/> applies it.</summary>
-internal abstract record Step
+internal closed record Step
 {
     /// <summary>Installs services, and leaves them stopped.</summary>
     internal sealed record Install(Installation[] Installations) : Step;

@@ -31,7 +31,7 @@ internal sealed class Rollout(Fleet fleet)
         fleet.Record.AddAuthorities([.. roots.OfType<byte[]>()]);
         foreach (var step in plan.Steps)
         {
-            Apply(step);
+            ActionOf(step).Invoke();
         }
 
         if (Cluster is not null)
@@ -44,106 +44,81 @@ internal sealed class Rollout(Fleet fleet)
         }
     }
 
-    private void Apply(Step step)
+    /// <summary>Unlike a switch statement, this expression fails the build if it lacks a step.</summary>
+    private Action ActionOf(Step step) => step switch
     {
-        switch (step)
-        {
-            case Step.Install(var installations):
-                if (installations.Length > 0)
-                {
-                    _console.Begin($"Installing the service on {installations.Names()}");
-                    fleet.OnAll(installations, next => fleet[next.Machine].InstallAsync(next));
-                }
+        Step.Install(var installations) => () => Install(installations),
+        Step.Start(var machines) => () => fleet.On(machines, machine => machine.StartAsync()),
+        Step.Stop(var machines) => () => Stop(machines),
+        Step.AwaitReady(var machines) => () => fleet.WaitUntilReady(machines),
+        Step.Restart restart => () => _members.Restart(restart, _snapshot),
+        Step.Edit(var machines, var change) =>
+            () => fleet.OnAll(machines, m => fleet[m].EditAsync(settings => change(m, settings))),
+        Step.SetAside(var machines, var folder) => () => MoveData(machines, m => m.SetAsideAsync(folder)),
+        Step.Salvage salvage => () => Salvage(salvage),
+        Step.Create(var machines, var password) => () => Create(machines, password),
+        Step.Restore restore => () => Restore(restore),
+        Step.SaveSnapshot(var machine, var path) => () => SaveSnapshot(machine, path),
+        Step.KeepSnapshot(var machine, var name) => () => KeepSnapshot(machine, name),
+        Step.SaveBackupKey(var path, var key) => () => Backup.SaveKey(path, key),
+        Step.PrepareBackup prepare => () => Backup.Prepare(prepare),
+        Step.AllowBackup(var machines, var target) =>
+            () => fleet.On(machines, machine => machine.AllowBackupAsync(target)),
+        Step.AwaitRestorePoint(var isRequired) => () => Backup.WaitForRestorePoint(isRequired),
+        Step.RenewCertificates(var machines) => () => _certificates.Renew(machines),
+        Step.InstallIdentity(var machines) => () => fleet.On(machines, m => m.InstallIdentityAsync()),
+        Step.AwaitIdentity(var files) => () => WaitForIdentity(files),
+        Step.Rotate rotate => () => Rotate(rotate),
+        Step.RemoveMember removal => () => _members.Remove(removal),
+        Step.Uninstall(var machines) => () => Uninstall(machines),
+        Step.DeleteSettings(var machine, var withBackupKey) =>
+            () => fleet.On([machine], m => m.RemoveSettingsAsync(withBackupKey)),
+        Step.DeleteData(var machines) => () => DeleteData(machines),
+        Step.ShowLeftovers(var machines, var keeps) => () => _leftovers.ShowAll(machines, keeps),
+        Step.Complete(var machines, var changed) => () => Complete(machines, changed),
+    };
 
-                break;
-            case Step.Start(var machines):
-                fleet.On(machines, machine => machine.StartAsync());
-                break;
-            case Step.Stop(var machines):
-                _console.Begin("Stopping the members");
-                fleet.On(machines, machine => machine.StopAsync());
-                break;
-            case Step.AwaitReady(var machines):
-                fleet.WaitUntilReady(machines);
-                break;
-            case Step.Restart restart:
-                _members.Restart(restart, _snapshot);
-                break;
-            case Step.Edit(var machines, var change):
-                fleet.OnAll(machines, m => fleet[m].EditAsync(settings => change(m, settings)));
-                break;
-            case Step.SetAside(var machines, var folder):
-                MoveData(machines, machine => machine.SetAsideAsync(folder));
-                break;
-            case Step.Salvage(var survivor, var folder, var bump) salvage:
-                _console.Begin($"Recovering on {survivor}");
-                MoveData([survivor], machine => machine.SalvageAsync(folder, bump, salvage.Keys));
-                break;
-            case Step.Create(var machines, var password):
-                _console.Begin("Creating the cluster");
-                string[] hosts = [.. machines.Select(m => m.Address)];
-                fleet.On(
-                    [machines[0]],
-                    m => m.BeginInitAsync(hosts, fleet.Timeout, password + "\n", [], RecoveryKeys.None));
-                break;
-            case Step.Restore restore:
-                Restore(restore);
-                break;
-            case Step.SaveSnapshot(var machine, var path):
-                SaveSnapshot(machine, path);
-                break;
-            case Step.KeepSnapshot(var machine, var name):
-                KeepSnapshot(machine, name);
-                break;
-            case Step.SaveBackupKey(var path, var key):
-                Backup.SaveKey(path, key);
-                break;
-            case Step.PrepareBackup prepare:
-                Backup.Prepare(prepare);
-                break;
-            case Step.AllowBackup(var machines, var backup):
-                fleet.On(machines, machine => machine.AllowBackupAsync(backup));
-                break;
-            case Step.AwaitRestorePoint(var isRequired):
-                Backup.WaitForRestorePoint(isRequired);
-                break;
-            case Step.RenewCertificates(var machines):
-                _certificates.Renew(machines);
-                break;
-            case Step.InstallIdentity(var machines):
-                fleet.On(machines, machine => machine.InstallIdentityAsync());
-                break;
-            case Step.AwaitIdentity(var files):
-                WaitForIdentity(files);
-                break;
-            case Step.Rotate rotate:
-                Rotate(rotate);
-                break;
-            case Step.RemoveMember removal:
-                _members.Remove(removal);
-                break;
-            case Step.Uninstall(var machines):
-                _console.Begin($"Uninstalling the service from {machines.Names()}");
-                fleet.On(machines, machine => machine.UninstallAsync());
-                break;
-            case Step.DeleteSettings(var machine, var withBackupKey):
-                fleet.On([machine], m => m.RemoveSettingsAsync(withBackupKey));
-                break;
-            case Step.DeleteData(var machines):
-                _console.Begin("Deleting the data");
-                fleet.On(machines, machine => machine.RemoveDataAsync());
-                fleet.Record.Remove(machines.Select(m => m.Address));
-                break;
-            case Step.ShowLeftovers(var machines, var keepsCluster):
-                _leftovers.ShowAll(machines, keepsCluster);
-                break;
-            case Step.Complete(var machines, var changed):
-                fleet.Machines.RemoveAll(machine => !machines.Any(m => m.Index == machine.Facts.Index));
-                Complete(changed);
-                break;
-            default:
-                throw new ArgumentException($"Unknown step {step.GetType().Name}.", nameof(step));
+    private void Install(Installation[] installations)
+    {
+        if (installations.Length > 0)
+        {
+            _console.Begin($"Installing the service on {installations.Names()}");
+            fleet.OnAll(installations, next => fleet[next.Machine].InstallAsync(next));
         }
+    }
+
+    private void Stop(MachineFacts[] machines)
+    {
+        _console.Begin("Stopping the members");
+        fleet.On(machines, machine => machine.StopAsync());
+    }
+
+    private void Salvage(Step.Salvage step)
+    {
+        _console.Begin($"Recovering on {step.Survivor}");
+        MoveData([step.Survivor], machine => machine.SalvageAsync(step.Folder, step.Bump, step.Keys));
+    }
+
+    private void Create(MachineFacts[] machines, string password)
+    {
+        _console.Begin("Creating the cluster");
+        string[] hosts = [.. machines.Select(m => m.Address)];
+        fleet.On(
+            [machines[0]],
+            m => m.BeginInitAsync(hosts, fleet.Timeout, password + "\n", [], RecoveryKeys.None));
+    }
+
+    private void Uninstall(MachineFacts[] machines)
+    {
+        _console.Begin($"Uninstalling the service from {machines.Names()}");
+        fleet.On(machines, machine => machine.UninstallAsync());
+    }
+
+    private void DeleteData(MachineFacts[] machines)
+    {
+        _console.Begin("Deleting the data");
+        fleet.On(machines, machine => machine.RemoveDataAsync());
+        fleet.Record.Remove(machines.Select(m => m.Address));
     }
 
     private void MoveData(MachineFacts[] machines, Func<Machine, Task<string>> move)
@@ -198,8 +173,9 @@ internal sealed class Rollout(Fleet fleet)
         _console.Tell($"{founder}: restored {summary}.");
     }
 
-    private void Complete(string[] changed)
+    private void Complete(MachineFacts[] members, string[] changed)
     {
+        fleet.Machines.RemoveAll(machine => !members.Any(m => m.Index == machine.Facts.Index));
         var facts = fleet.Settle(new Inspection(fleet).OfMembers, now => now.Ready.Length == All.Length);
         var ready = facts.Ready;
         Require.OneCluster(facts with { Local = new() }, facts.Machines);
@@ -296,7 +272,7 @@ internal sealed class Rollout(Fleet fleet)
                 $"{machine}: the member has not loaded the key. Check Get-KvLog, and run the command again."),
             KvErrorId.NodeNotReady);
         fleet.WaitUntilReady(All);
-        Complete([.. All.Select(m => m.Name)]);
+        Complete(All, [.. All.Select(m => m.Name)]);
     }
 
     private string[] ReadMetrics() => fleet.OnAll(All, m => fleet.AccessTo(m).MetricsAsync(m));
