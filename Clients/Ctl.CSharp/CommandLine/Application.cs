@@ -2,8 +2,8 @@ using System.CommandLine;
 using System.CommandLine.Parsing;
 using Kv.Common.Net;
 using Kv.Common.Options;
-using Kv.Ctl.Commands;
 using Kv.Ctl.Output;
+using Kv.Ctl.Supervision;
 using Kv.Ctl.V2;
 
 namespace Kv.Ctl.CommandLine;

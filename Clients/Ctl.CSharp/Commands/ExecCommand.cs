@@ -1,4 +1,5 @@
 using Kv.Ctl.CommandLine;
+using Kv.Ctl.Supervision;
 
 namespace Kv.Ctl.Commands;
 

@@ -2,6 +2,7 @@ using Google.Protobuf;
 using Kv.Common.Protos;
 using Kv.Ctl.CommandLine;
 using Kv.Ctl.Output;
+using Kv.Ctl.Supervision;
 
 namespace Kv.Ctl.Commands;
 

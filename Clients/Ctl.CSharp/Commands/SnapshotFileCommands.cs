@@ -4,6 +4,7 @@ using System.Text.Json;
 using Kv.Common.Options;
 using Kv.Ctl.CommandLine;
 using Kv.Ctl.Output;
+using Kv.Ctl.Supervision;
 
 namespace Kv.Ctl.Commands;
 

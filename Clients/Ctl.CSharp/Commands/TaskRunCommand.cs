@@ -1,5 +1,6 @@
 using Kv.Ctl.CommandLine;
 using Kv.Ctl.Output;
+using Kv.Ctl.Supervision;
 
 namespace Kv.Ctl.Commands;
 

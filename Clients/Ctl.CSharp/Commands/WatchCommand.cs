@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Kv.Common.Protos;
 using Kv.Ctl.CommandLine;
 using Kv.Ctl.Output;
+using Kv.Ctl.Supervision;
 using WatchCreateRequest = Kv.Client.Core.Messages.WatchCreateRequest;
 
 namespace Kv.Ctl.Commands;

@@ -2,8 +2,8 @@ using System.CommandLine;
 using System.Runtime.InteropServices;
 using System.Text.Json.Nodes;
 using Kv.Ctl.CommandLine;
-using Kv.Ctl.Commands;
 using Kv.Ctl.Output;
+using Kv.Ctl.Supervision;
 
 namespace Kv.Ctl.V2;
 

@@ -1,6 +1,6 @@
 using Kv.Common.Platform.Programs;
 
-namespace Kv.Ctl.Commands;
+namespace Kv.Ctl.Supervision;
 
 /// <summary>Runs the program of a task.</summary>
 internal static class TaskProgram

@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Text;
 
-namespace Kv.Ctl.Commands;
+namespace Kv.Ctl.Supervision;
 
 /// <summary>Passes arguments to a program as text. On Windows, cmd.exe runs batch files, and would interpret operators and variables
 /// in arguments that are quoted in the usual way.</summary>

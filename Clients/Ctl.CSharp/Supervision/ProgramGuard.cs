@@ -2,7 +2,7 @@ using System.Diagnostics;
 using System.IO.Pipes;
 using System.Runtime.Versioning;
 
-namespace Kv.Ctl.Commands;
+namespace Kv.Ctl.Supervision;
 
 /// <summary>A second process of kvctl that runs the program of a lock, and ends the program and all its
 /// descendants when kvctl closes a pipe. The system also closes that pipe when kvctl is killed. If the guard

@@ -4,7 +4,7 @@ using System.Runtime.Versioning;
 using Kv.Common.Platform.Programs;
 using Microsoft.Win32.SafeHandles;
 
-namespace Kv.Ctl.Commands;
+namespace Kv.Ctl.Supervision;
 
 /// <summary>Runs the program of a lock in a job object, so that Windows ends the program and all its
 /// descendants when kvctl is killed.</summary>

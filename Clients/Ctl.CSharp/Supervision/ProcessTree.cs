@@ -3,7 +3,7 @@ using System.Globalization;
 using System.Runtime.InteropServices;
 using System.Runtime.Versioning;
 
-namespace Kv.Ctl.Commands;
+namespace Kv.Ctl.Supervision;
 
 /// <summary>The descendants of the current process, which adopts their orphans.</summary>
 [SupportedOSPlatform("linux")]

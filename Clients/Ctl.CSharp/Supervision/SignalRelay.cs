@@ -5,7 +5,7 @@ using System.Runtime.Versioning;
 using System.Threading.Channels;
 using Kv.Common.Platform.Programs;
 
-namespace Kv.Ctl.Commands;
+namespace Kv.Ctl.Supervision;
 
 /// <summary>The processes that a SIGTERM has not reached.</summary>
 internal enum Unreached

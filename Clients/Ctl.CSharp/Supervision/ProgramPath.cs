@@ -1,4 +1,4 @@
-namespace Kv.Ctl.Commands;
+namespace Kv.Ctl.Supervision;
 
 /// <summary>Finds programs. Given only a name, .NET would prefer a file in the current directory to the one in the PATH.</summary>
 internal static class ProgramPath

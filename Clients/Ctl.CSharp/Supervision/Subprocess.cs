@@ -2,7 +2,7 @@ using System.ComponentModel;
 using System.Diagnostics;
 using Kv.Common.Platform;
 
-namespace Kv.Ctl.Commands;
+namespace Kv.Ctl.Supervision;
 
 /// <summary>Runs a program for watch and lock. It writes to kvctl's own output.</summary>
 internal static class Subprocess

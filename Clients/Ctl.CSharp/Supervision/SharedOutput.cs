@@ -1,7 +1,7 @@
 using System.Runtime.Versioning;
 using Kv.Common.Platform.Programs;
 
-namespace Kv.Ctl.Commands;
+namespace Kv.Ctl.Supervision;
 
 /// <summary>Sends the standard output of programs to the current standard error. If both streams lead to
 /// one log, and only one of them passed through the tap, their lines would arrive out of order.</summary>

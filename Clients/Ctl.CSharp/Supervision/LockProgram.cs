@@ -1,4 +1,4 @@
-namespace Kv.Ctl.Commands;
+namespace Kv.Ctl.Supervision;
 
 /// <summary>Runs a program that must end before a claim expires.</summary>
 internal static class LockProgram
