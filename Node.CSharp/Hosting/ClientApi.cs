@@ -14,6 +14,7 @@ using Kv.Node.Api.Json;
 using Kv.Node.Api.Kv;
 using Kv.Node.Api.Lease;
 using Kv.Node.Api.Locks;
+using Kv.Node.Api.Logging;
 using Kv.Node.Api.Maintenance;
 using Kv.Node.Api.Responses;
 using Kv.Node.Api.Secrets;

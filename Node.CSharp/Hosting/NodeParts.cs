@@ -1,6 +1,6 @@
-using Kv.Node.Api.Grpc;
 using Kv.Node.Api.Http;
 using Kv.Node.Api.Inventories;
+using Kv.Node.Api.Logging;
 using Kv.Node.Console;
 using Kv.Node.Diagnostics;
 using Kv.Node.Engine;

@@ -7,6 +7,7 @@ using Kv.Core.Mvcc;
 using Kv.Node.Api.Budgets;
 using Kv.Node.Api.Grpc;
 using Kv.Node.Api.Identity;
+using Kv.Node.Api.Logging;
 using Kv.Node.Diagnostics;
 using Kv.Node.Engine;
 using Kv.Node.Engine.Integrity;

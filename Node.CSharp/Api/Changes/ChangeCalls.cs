@@ -4,7 +4,6 @@ using Kv.Core.Auth;
 using Kv.Core.Changes;
 using Kv.Core.Mvcc;
 using Kv.Core.Rules;
-using Kv.Node.Api.Grpc;
 using Kv.Node.Api.Kv;
 using Kv.Node.Api.Responses;
 using Kv.Node.Engine;

@@ -1,7 +1,7 @@
 using Kv.Common.Protos;
 using Kv.Core.Auth;
 using Kv.Node.Api.Auth;
-using Kv.Node.Api.Grpc;
+using Kv.Node.Api.Responses;
 using Kv.Node.Engine;
 using Kv.Node.Engine.Membership;
 using Kv.Node.Engine.Replication;

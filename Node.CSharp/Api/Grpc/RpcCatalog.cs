@@ -11,6 +11,7 @@ using Kv.Node.Api.Cluster;
 using Kv.Node.Api.Kv;
 using Kv.Node.Api.Lease;
 using Kv.Node.Api.Locks;
+using Kv.Node.Api.Logging;
 using Kv.Node.Api.Maintenance;
 using Kv.Node.Api.Secrets;
 using Kv.Node.Api.Security;

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using Google.Protobuf;
 using Grpc.Core;
 using Kv.Node.Api.Auth;
+using Kv.Node.Api.Logging;
 using Kv.Node.Diagnostics;
 using Kv.Node.Platform.Threads;
 using Kv.Node.Protocol;

@@ -5,6 +5,7 @@ using Kv.Common.Protos;
 using Kv.Core.Auth;
 using Kv.Node.Api.Auth;
 using Kv.Node.Api.Kv;
+using Kv.Node.Api.Logging;
 using Kv.Node.Diagnostics;
 using Kv.Node.Platform.Threads;
 using Kv.Node.Platform;

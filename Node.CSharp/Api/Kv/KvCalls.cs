@@ -5,7 +5,6 @@ using Kv.Core.Apply;
 using Kv.Core.Auth;
 using Kv.Core.Mvcc;
 using Kv.Node.Api.Auth;
-using Kv.Node.Api.Grpc;
 using Kv.Node.Api.Responses;
 using Kv.Node.Diagnostics;
 using Kv.Node.Engine;

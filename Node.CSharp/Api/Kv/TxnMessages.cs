@@ -3,7 +3,6 @@ using Google.Protobuf.Collections;
 using Grpc.Core;
 using Kv.Common.Protos;
 using Kv.Core.Mvcc;
-using Kv.Node.Api.Grpc;
 using Kv.Node.Api.Responses;
 using Kv.Node.Protocol;
 using Mvcc = Kv.Core.Mvcc;

@@ -1,7 +1,7 @@
 using System.Threading.Channels;
 using Grpc.Core;
 using Kv.Common.Protos;
-using Kv.Node.Api.Grpc;
+using Kv.Node.Api.Responses;
 
 namespace Kv.Node.Api.Lease;
 

@@ -6,7 +6,7 @@ using Kv.Core.Apply;
 using Kv.Core.Auth;
 using Kv.Core.Mvcc;
 using Kv.Node.Api.Auth;
-using Kv.Node.Api.Grpc;
+using Kv.Node.Api.Responses;
 using Kv.Node.Engine.Leases;
 using Kv.Node.Engine.Replication;
 using Kv.Node.Platform;

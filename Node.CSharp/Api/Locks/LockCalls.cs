@@ -1,8 +1,8 @@
 using Kv.Common.Protos;
 using Kv.Core.Auth;
-using Kv.Node.Api.Grpc;
 using Kv.Node.Api.Kv;
 using Kv.Node.Api.Lease;
+using Kv.Node.Api.Responses;
 using Kv.Node.Engine.Leases;
 using Kv.Node.Platform;
 using Kv.Node.Protocol;

@@ -2,7 +2,7 @@ using Kv.Common.Protos;
 using Kv.Core.Apply;
 using Kv.Core.Auth;
 using Kv.Core.Mvcc;
-using Kv.Node.Api.Grpc;
+using Kv.Node.Api.Responses;
 using Kv.Node.Engine.Replication;
 using Kv.Node.Platform;
 using Kv.Node.Protocol;

@@ -4,7 +4,7 @@ using Kv.Common.Protos;
 using Kv.Core.Apply;
 using Kv.Core.Auth;
 using Kv.Core.Mvcc;
-using Kv.Node.Api.Grpc;
+using Kv.Node.Api.Responses;
 using Kv.Node.Engine;
 using Kv.Node.Engine.Clocks;
 using Kv.Node.Engine.EtcdInterop;

@@ -4,7 +4,6 @@ using Kv.Core.Apply;
 using Kv.Core.Auth;
 using Kv.Core.Mvcc;
 using Kv.Core.Secrets;
-using Kv.Node.Api.Grpc;
 using Kv.Node.Api.Responses;
 using Kv.Node.Engine.Replication;
 using Kv.Node.Engine.Secrets;

@@ -1,6 +1,5 @@
 using System.Buffers;
 using System.Buffers.Binary;
-using Kv.Node.Api.Grpc;
 using Kv.Node.Api.Http2;
 
 namespace Kv.Node.Doubles;

@@ -1,5 +1,4 @@
 using Kv.Node.Api.Changes;
-using Kv.Node.Api.Grpc;
 using Kv.Node.Api.Kv;
 using Kv.Node.Api.Lease;
 using Kv.Node.Api.Responses;

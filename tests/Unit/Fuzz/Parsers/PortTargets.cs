@@ -1,5 +1,4 @@
 using System.Text;
-using Kv.Node.Api.Grpc;
 using Kv.Node.Api.Http2;
 
 namespace Fuzz.Parsers;

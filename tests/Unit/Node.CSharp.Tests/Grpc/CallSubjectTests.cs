@@ -5,7 +5,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using Google.Protobuf;
 using Kv.Common.Protos;
-using Kv.Node.Api.Grpc;
+using Kv.Node.Api.Logging;
 using Xunit;
 
 namespace Kv.Node.Tests.Grpc;

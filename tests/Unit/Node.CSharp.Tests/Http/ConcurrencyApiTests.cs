@@ -4,7 +4,6 @@ using Grpc.Core;
 using Kv.Common.Protos;
 using Kv.Core.Apply;
 using Kv.Node.Api.Auth;
-using Kv.Node.Api.Grpc;
 using Kv.Node.Api.Locks;
 using Kv.Node.Api.Responses;
 using Kv.Node.Api.Watch;

@@ -1,6 +1,5 @@
 using System.Buffers;
 using System.IO.Pipelines;
-using Kv.Node.Api.Grpc;
 using Kv.Node.Api.Http2;
 
 namespace Kv.Node.Tests.Http2;

@@ -1,4 +1,3 @@
-using Kv.Node.Api.Grpc;
 using Kv.Node.Api.Http2;
 using Xunit;
 

@@ -6,7 +6,7 @@ using Kv.Common.Protos.Secrets;
 using Kv.Core.Secrets;
 using Kv.Node.Api.Secrets;
 
-namespace Kv.Node.Api.Grpc;
+namespace Kv.Node.Api.Logging;
 
 /// <summary>Describes the secrets of a call for the logs: their keys and versions, but never their
 /// values.</summary>

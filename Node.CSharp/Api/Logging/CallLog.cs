@@ -11,6 +11,7 @@ using Kv.Common.Protos;
 using Kv.Common.Protos.Changes;
 using Kv.Common.Protos.Health;
 using Kv.Node.Api.Auth;
+using Kv.Node.Api.Grpc;
 using Kv.Node.Api.Kv;
 using Kv.Node.Api.Security;
 using Kv.Node.Diagnostics;
@@ -20,7 +21,7 @@ using Kv.Node.Engine.Replication;
 using Kv.Node.Options;
 using Kv.Node.Protocol;
 
-namespace Kv.Node.Api.Grpc;
+namespace Kv.Node.Api.Logging;
 
 /// <summary>A completed call.</summary>
 /// <param name="Request">Null if the call had none.</param>

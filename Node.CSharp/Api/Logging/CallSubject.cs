@@ -11,7 +11,7 @@ using Kv.Common.Protos.Locks;
 using Kv.Common.Protos.Secrets;
 using Kv.Common.Protos.Security;
 
-namespace Kv.Node.Api.Grpc;
+namespace Kv.Node.Api.Logging;
 
 /// <summary>Describes the subject of a call for the logs, as fields of a JSON object: keys, leases, users, roles and members, but
 /// never values, passwords or tokens. Only the fields listed here are written.</summary>

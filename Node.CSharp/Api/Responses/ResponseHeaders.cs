@@ -2,7 +2,7 @@ using Kv.Common.Protos;
 using Kv.Node.Engine;
 using Kv.Node.Engine.Replication;
 
-namespace Kv.Node.Api.Grpc;
+namespace Kv.Node.Api.Responses;
 
 /// <summary>Creates response headers, which contain the cluster, the member, the revision and the term.</summary>
 internal sealed class ResponseHeaders(ReplicatedStore store, NodeContext node, Leadership leadership)

@@ -2,7 +2,7 @@ using System.Text.Json;
 using Google.Protobuf;
 using Kv.Common.Protos;
 
-namespace Kv.Node.Api.Grpc;
+namespace Kv.Node.Api.Logging;
 
 /// <summary>Limits the operations that a line of the logs lists. It keeps the range around the omitted ones,
 /// so that a search for one of their keys still finds the line.</summary>
