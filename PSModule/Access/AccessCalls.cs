@@ -1,5 +1,6 @@
 // Reads and changes users and roles through etcd's API, so that it works with Kv and with etcd.
 
+using Kv.PowerShell.Calls;
 using Kv.PowerShell.Client;
 using Kv.PowerShell.Client.Json;
 using Kv.PowerShell.Errors;

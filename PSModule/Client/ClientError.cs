@@ -1,6 +1,7 @@
 using System.Management.Automation;
 using Kv.PowerShell.Client.Json;
 using Kv.PowerShell.Errors;
+using Kv.PowerShell.Values;
 
 namespace Kv.PowerShell.Client;
 

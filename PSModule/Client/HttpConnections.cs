@@ -13,6 +13,7 @@ using System.Security.Cryptography.X509Certificates;
 using System.Threading;
 using System.Threading.Tasks;
 using Kv.Common.Net;
+using Kv.PowerShell.Certificates;
 
 namespace Kv.PowerShell.Client;
 

@@ -4,6 +4,7 @@ using System.Net.Http;
 using System.Net.Http.Headers;
 using System.Text;
 using Kv.Common.Net;
+using Kv.PowerShell.Certificates;
 using Kv.PowerShell.Client.Json;
 
 namespace Kv.PowerShell.Client;

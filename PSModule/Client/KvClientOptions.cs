@@ -7,6 +7,7 @@ using System.Net.Security;
 using System.Security;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
+using Kv.PowerShell.Certificates;
 using Kv.PowerShell.Errors;
 
 namespace Kv.PowerShell.Client;

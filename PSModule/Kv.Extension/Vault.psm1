@@ -190,7 +190,7 @@ function Use-Vault([string] $VaultName, [hashtable] $AdditionalParameters, [scri
 # Writes a secret and its metadata together. Returns false if the guard does not hold.
 function Write-SecretKey([string] $Key, [hashtable] $Stored, [object] $Guard, [object] $PutInfo) {
     try {
-        $put = New-KvOperation Put $Key ([Kv.PowerShell.Client.VaultSecret]::FromEntry($Stored))
+        $put = New-KvOperation Put $Key ([Kv.PowerShell.Values.VaultSecret]::FromEntry($Stored))
         return (Invoke-KvTransaction -Connection $connection -If $Guard -Then $put, $PutInfo).Succeeded
     }
     catch [Kv.PowerShell.Errors.KvRequestException] {

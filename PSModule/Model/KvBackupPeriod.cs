@@ -1,5 +1,5 @@
 using System;
-using Kv.PowerShell.Client;
+using Kv.PowerShell.Calls;
 
 namespace Kv.PowerShell.Model;
 

@@ -3,7 +3,7 @@ using System.Collections;
 using System.Collections.Generic;
 using System.Linq;
 using System.Runtime.CompilerServices;
-using Kv.PowerShell.Client;
+using Kv.PowerShell.Values;
 
 namespace Kv.PowerShell.Model;
 

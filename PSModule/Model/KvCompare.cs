@@ -1,6 +1,6 @@
 using System;
-using Kv.PowerShell.Client;
 using Kv.PowerShell.Client.Json;
+using Kv.PowerShell.Values;
 
 namespace Kv.PowerShell.Model;
 

@@ -1,7 +1,7 @@
 using System;
 using System.Management.Automation;
-using Kv.PowerShell.Client;
 using Kv.PowerShell.Model;
+using Kv.PowerShell.Values;
 
 // This class is here because it contains a key. It has the namespace of the other exceptions, which scripts use to catch it.
 namespace Kv.PowerShell.Errors;

@@ -1,5 +1,3 @@
-using Kv.PowerShell.Client;
-
 namespace Kv.PowerShell.Model;
 
 /// <summary>A folder of a drive. It is not stored, but exists as long as there are keys with its prefix.</summary>

@@ -1,7 +1,6 @@
 using System;
 using System.Globalization;
 using System.Linq;
-using Kv.PowerShell.Client;
 using Kv.PowerShell.Client.Json;
 
 namespace Kv.PowerShell.Model;

@@ -1,6 +1,6 @@
 using System;
 using System.Globalization;
-using Kv.PowerShell.Client;
+using Kv.PowerShell.Calls;
 
 namespace Kv.PowerShell.Model;
 

@@ -1,5 +1,4 @@
 using System;
-using Kv.PowerShell.Client;
 using Kv.PowerShell.Errors;
 
 namespace Kv.PowerShell.Model;

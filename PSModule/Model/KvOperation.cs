@@ -1,4 +1,5 @@
-using Kv.PowerShell.Client;
+using Kv.PowerShell.Calls;
+using Kv.PowerShell.Values;
 
 namespace Kv.PowerShell.Model;
 

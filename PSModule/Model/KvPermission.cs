@@ -1,5 +1,5 @@
-using Kv.PowerShell.Client;
 using Kv.PowerShell.Client.Json;
+using Kv.PowerShell.Values;
 
 namespace Kv.PowerShell.Model;
 

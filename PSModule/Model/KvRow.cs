@@ -1,7 +1,7 @@
 using System;
 using System.Globalization;
-using Kv.PowerShell.Client;
 using Kv.PowerShell.Errors;
+using Kv.PowerShell.Values;
 
 namespace Kv.PowerShell.Model;
 

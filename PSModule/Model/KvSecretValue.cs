@@ -1,8 +1,8 @@
 using System.Collections.ObjectModel;
 using System.Diagnostics.CodeAnalysis;
 using System.Management.Automation;
-using Kv.PowerShell.Client;
 using Kv.PowerShell.Errors;
+using Kv.PowerShell.Values;
 
 namespace Kv.PowerShell.Model;
 

@@ -1,7 +1,7 @@
 using System.Collections.Generic;
 using System.Linq;
-using Kv.PowerShell.Client;
 using Kv.PowerShell.Client.Json;
+using Kv.PowerShell.Values;
 
 namespace Kv.PowerShell.Model;
 

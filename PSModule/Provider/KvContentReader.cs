@@ -4,7 +4,7 @@ using System.Collections;
 using System.Collections.Generic;
 using System.IO;
 using System.Management.Automation.Provider;
-using Kv.PowerShell.Client;
+using Kv.PowerShell.Values;
 
 namespace Kv.PowerShell.Provider;
 

@@ -3,10 +3,10 @@
 using System.Linq;
 using System.Management.Automation;
 using System.Management.Automation.Provider;
-using Kv.PowerShell.Client;
 using Kv.PowerShell.Client.Json;
 using Kv.PowerShell.Errors;
 using Kv.PowerShell.Model;
+using Kv.PowerShell.Values;
 
 namespace Kv.PowerShell.Provider;
 

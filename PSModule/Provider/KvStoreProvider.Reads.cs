@@ -4,10 +4,10 @@
 using System.Collections.Generic;
 using System.Linq;
 using System.Threading.Tasks;
-using Kv.PowerShell.Client;
 using Kv.PowerShell.Client.Json;
 using Kv.PowerShell.Errors;
 using Kv.PowerShell.Model;
+using Kv.PowerShell.Values;
 using Entry = (Kv.PowerShell.Model.ItemPath Item, Kv.Client.Core.Messages.KeyValue? Row);
 
 namespace Kv.PowerShell.Provider;

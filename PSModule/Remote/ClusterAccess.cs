@@ -9,6 +9,8 @@ using System.Security.Cryptography.X509Certificates;
 using System.Threading;
 using System.Threading.Tasks;
 using Kv.Common.Recovery;
+using Kv.PowerShell.Calls;
+using Kv.PowerShell.Certificates;
 using Kv.PowerShell.Client;
 using Kv.PowerShell.Client.Json;
 using Kv.PowerShell.Errors;

@@ -8,7 +8,7 @@ using System.Linq;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Kv.Common.Options;
-using Kv.PowerShell.Client;
+using Kv.PowerShell.Certificates;
 using Kv.PowerShell.Local;
 
 namespace Kv.PowerShell.Remote;

@@ -3,7 +3,7 @@
 using System.Globalization;
 using System.Linq;
 using System.Text.RegularExpressions;
-using Kv.PowerShell.Client;
+using Kv.PowerShell.Certificates;
 
 namespace Kv.PowerShell.Remote;
 

@@ -9,9 +9,9 @@ using System.Management.Automation;
 using System.Management.Automation.Runspaces;
 using System.Threading;
 using System.Threading.Tasks;
-using Kv.PowerShell.Client;
 using Kv.PowerShell.Errors;
 using Kv.PowerShell.Local;
+using Kv.PowerShell.Values;
 using Shell = System.Management.Automation.PowerShell;
 
 namespace Kv.PowerShell.Remote;

@@ -1,5 +1,5 @@
 using System.Runtime.InteropServices;
-using Kv.PowerShell.Client;
+using Kv.PowerShell.Libraries;
 
 namespace Kv.PowerShell.Startup;
 

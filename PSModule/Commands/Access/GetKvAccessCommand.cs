@@ -1,8 +1,8 @@
 using System.Management.Automation;
 using Kv.PowerShell.Access;
-using Kv.PowerShell.Client;
 using Kv.PowerShell.Errors;
 using Kv.PowerShell.Model;
+using Kv.PowerShell.Values;
 
 namespace Kv.PowerShell.Commands;
 

@@ -1,5 +1,5 @@
 using System.Management.Automation;
-using Kv.PowerShell.Client;
+using Kv.PowerShell.Calls;
 using Kv.PowerShell.Model;
 
 namespace Kv.PowerShell.Commands;

@@ -1,6 +1,6 @@
 using System.Management.Automation;
 using Kv.PowerShell.Access;
-using Kv.PowerShell.Client;
+using Kv.PowerShell.Calls;
 using Kv.PowerShell.Errors;
 using Kv.PowerShell.Model;
 

@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
-using Kv.PowerShell.Client;
 using Kv.PowerShell.Errors;
+using Kv.PowerShell.Values;
 
 namespace Kv.PowerShell.Commands;
 

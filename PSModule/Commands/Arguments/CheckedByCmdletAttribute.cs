@@ -1,8 +1,8 @@
 using System;
 using System.Management.Automation;
-using Kv.PowerShell.Client;
 using Kv.PowerShell.Local;
 using Kv.PowerShell.Model;
+using Kv.PowerShell.Values;
 
 namespace Kv.PowerShell.Commands;
 

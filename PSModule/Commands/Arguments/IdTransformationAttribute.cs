@@ -3,8 +3,8 @@ using System.Collections;
 using System.Globalization;
 using System.Linq;
 using System.Management.Automation;
-using Kv.PowerShell.Client;
 using Kv.PowerShell.Model;
+using Kv.PowerShell.Values;
 
 namespace Kv.PowerShell.Commands;
 

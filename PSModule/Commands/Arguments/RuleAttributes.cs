@@ -5,7 +5,7 @@ using System.Collections;
 using System.Globalization;
 using System.Management.Automation;
 using System.Text.RegularExpressions;
-using Kv.PowerShell.Client;
+using Kv.PowerShell.Values;
 
 namespace Kv.PowerShell.Commands;
 

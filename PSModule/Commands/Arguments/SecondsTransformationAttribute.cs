@@ -1,7 +1,7 @@
 using System;
 using System.Globalization;
 using System.Management.Automation;
-using Kv.PowerShell.Client;
+using Kv.PowerShell.Values;
 
 namespace Kv.PowerShell.Commands;
 

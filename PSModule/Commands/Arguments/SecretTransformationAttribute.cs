@@ -1,7 +1,7 @@
 using System;
 using System.Management.Automation;
 using System.Security;
-using Kv.PowerShell.Client;
+using Kv.PowerShell.Values;
 
 namespace Kv.PowerShell.Commands;
 

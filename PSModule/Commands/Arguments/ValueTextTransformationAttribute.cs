@@ -1,6 +1,6 @@
 using System;
 using System.Management.Automation;
-using Kv.PowerShell.Client;
+using Kv.PowerShell.Values;
 
 namespace Kv.PowerShell.Commands;
 

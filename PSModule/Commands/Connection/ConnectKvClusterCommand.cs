@@ -8,11 +8,13 @@ using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 using System.Text.RegularExpressions;
 using Kv.Common.Options;
+using Kv.PowerShell.Certificates;
 using Kv.PowerShell.Client;
 using Kv.PowerShell.Errors;
 using Kv.PowerShell.Local;
 using Kv.PowerShell.Model;
 using Kv.PowerShell.Provider;
+using Kv.PowerShell.Values;
 
 namespace Kv.PowerShell.Commands;
 

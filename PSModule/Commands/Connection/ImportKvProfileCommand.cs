@@ -1,6 +1,6 @@
 using System.Management.Automation;
 using Kv.Common.Options;
-using Kv.PowerShell.Client;
+using Kv.PowerShell.Certificates;
 using Kv.PowerShell.Errors;
 using Kv.PowerShell.Local;
 using Kv.PowerShell.Model;

@@ -5,8 +5,8 @@ using System.Linq;
 using System.Management.Automation;
 using System.Net;
 using System.Security;
-using Kv.PowerShell.Client;
 using Kv.PowerShell.Remote;
+using Kv.PowerShell.Values;
 
 namespace Kv.PowerShell.Commands;
 

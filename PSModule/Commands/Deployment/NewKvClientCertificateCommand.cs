@@ -1,7 +1,7 @@
 using System.IO;
 using System.Linq;
 using System.Management.Automation;
-using Kv.PowerShell.Client;
+using Kv.PowerShell.Certificates;
 using Kv.PowerShell.Errors;
 using Kv.PowerShell.Model;
 using Kv.PowerShell.Remote;

@@ -1,6 +1,5 @@
 using System;
 using System.Management.Automation;
-using Kv.PowerShell.Client;
 using Kv.PowerShell.Model;
 
 namespace Kv.PowerShell.Commands;

@@ -1,7 +1,8 @@
 using System;
 using System.Linq;
 using System.Text.RegularExpressions;
-using Kv.PowerShell.Client;
+using Kv.PowerShell.Calls;
+using Kv.PowerShell.Values;
 
 namespace Kv.PowerShell.Commands;
 

@@ -1,11 +1,12 @@
 using System;
 using System.IO;
 using Kv.Common.Options;
-using Kv.PowerShell.Client;
+using Kv.PowerShell.Calls;
 using Kv.PowerShell.Errors;
 using Kv.PowerShell.Local;
 using Kv.PowerShell.Model;
 using Kv.PowerShell.Remote;
+using Kv.PowerShell.Values;
 
 namespace Kv.PowerShell.Commands;
 

@@ -1,7 +1,7 @@
 using System.Management.Automation;
-using Kv.PowerShell.Client;
 using Kv.PowerShell.Errors;
 using Kv.PowerShell.Model;
+using Kv.PowerShell.Values;
 
 namespace Kv.PowerShell.Commands;
 

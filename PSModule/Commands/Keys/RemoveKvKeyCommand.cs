@@ -2,10 +2,11 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 using System.Management.Automation;
-using Kv.PowerShell.Client;
+using Kv.PowerShell.Calls;
 using Kv.PowerShell.Client.Json;
 using Kv.PowerShell.Errors;
 using Kv.PowerShell.Model;
+using Kv.PowerShell.Values;
 
 namespace Kv.PowerShell.Commands;
 

@@ -1,9 +1,11 @@
 using System.Linq;
 using System.Management.Automation;
+using Kv.PowerShell.Calls;
 using Kv.PowerShell.Client;
 using Kv.PowerShell.Client.Json;
 using Kv.PowerShell.Errors;
 using Kv.PowerShell.Model;
+using Kv.PowerShell.Values;
 
 namespace Kv.PowerShell.Commands;
 

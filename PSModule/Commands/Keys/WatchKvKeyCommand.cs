@@ -4,9 +4,9 @@ using System.Linq;
 using System.Management.Automation;
 using System.Threading;
 using System.Threading.Tasks;
-using Kv.PowerShell.Client;
 using Kv.PowerShell.Errors;
 using Kv.PowerShell.Model;
+using Kv.PowerShell.Values;
 
 namespace Kv.PowerShell.Commands;
 

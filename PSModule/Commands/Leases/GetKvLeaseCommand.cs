@@ -1,6 +1,6 @@
 using System.Linq;
 using System.Management.Automation;
-using Kv.PowerShell.Client;
+using Kv.PowerShell.Calls;
 using Kv.PowerShell.Errors;
 using Kv.PowerShell.Model;
 

@@ -2,7 +2,6 @@ using System;
 using System.Management.Automation;
 using System.Management.Automation.Runspaces;
 using System.Threading.Tasks;
-using Kv.PowerShell.Client;
 using Kv.PowerShell.Local;
 
 namespace Kv.PowerShell.Commands;

@@ -1,4 +1,4 @@
-using Kv.PowerShell.Client;
+using Kv.PowerShell.Calls;
 using Kv.PowerShell.Errors;
 
 namespace Kv.PowerShell.Commands;

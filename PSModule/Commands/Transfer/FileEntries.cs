@@ -4,7 +4,6 @@ using System;
 using System.Collections.Generic;
 using System.IO;
 using System.Linq;
-using Kv.PowerShell.Client;
 using Kv.PowerShell.Local;
 
 namespace Kv.PowerShell.Commands;

@@ -2,7 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 using System.Management.Automation;
-using Kv.PowerShell.Client;
+using Kv.PowerShell.Calls;
 using Kv.PowerShell.Client.Json;
 using Kv.PowerShell.Model;
 

@@ -6,10 +6,11 @@ using System.IO;
 using System.Linq;
 using System.Management.Automation;
 using Kv.Common.Net;
-using Kv.PowerShell.Client;
+using Kv.PowerShell.Calls;
 using Kv.PowerShell.Errors;
 using Kv.PowerShell.Local;
 using Kv.PowerShell.Model;
+using Kv.PowerShell.Values;
 
 namespace Kv.PowerShell.Commands;
 

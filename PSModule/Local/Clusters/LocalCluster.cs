@@ -5,6 +5,7 @@ using System.Collections.Generic;
 using System.IO;
 using System.Linq;
 using System.Security.Cryptography.X509Certificates;
+using Kv.PowerShell.Certificates;
 using Kv.PowerShell.Client;
 using Kv.PowerShell.Model;
 

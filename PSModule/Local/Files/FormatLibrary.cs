@@ -3,7 +3,7 @@
 using System;
 using System.Collections.Generic;
 using System.IO;
-using Kv.PowerShell.Client;
+using Kv.PowerShell.Libraries;
 using Kv.PowerShell.Model;
 
 namespace Kv.PowerShell.Local;

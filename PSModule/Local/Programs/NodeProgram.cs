@@ -6,8 +6,8 @@ using System.Collections.Generic;
 using System.IO;
 using System.Linq;
 using System.Management.Automation;
-using Kv.PowerShell.Client;
 using Kv.PowerShell.Errors;
+using Kv.PowerShell.Libraries;
 
 namespace Kv.PowerShell.Local;
 

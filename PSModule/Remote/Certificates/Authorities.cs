@@ -3,7 +3,7 @@ using System.Collections.Generic;
 using System.Linq;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
-using Kv.PowerShell.Client;
+using Kv.PowerShell.Certificates;
 
 namespace Kv.PowerShell.Remote;
 

@@ -7,7 +7,7 @@ using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using System.Text.RegularExpressions;
 using Kv.Common.Net;
-using Kv.PowerShell.Client;
+using Kv.PowerShell.Certificates;
 
 namespace Kv.PowerShell.Remote;
 

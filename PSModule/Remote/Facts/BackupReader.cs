@@ -1,4 +1,4 @@
-using Kv.PowerShell.Client;
+using Kv.PowerShell.Calls;
 
 namespace Kv.PowerShell.Remote;
 

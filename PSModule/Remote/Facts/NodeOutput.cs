@@ -3,7 +3,7 @@ using System.Globalization;
 using System.Linq;
 using System.Text.RegularExpressions;
 using Kv.Common.Recovery;
-using Kv.PowerShell.Client;
+using Kv.PowerShell.Calls;
 using Kv.PowerShell.Client.Json;
 using Kv.PowerShell.Local;
 using Newtonsoft.Json;

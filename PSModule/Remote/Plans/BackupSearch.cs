@@ -1,6 +1,6 @@
 using System.Collections.Generic;
 using System.Linq;
-using Kv.PowerShell.Client;
+using Kv.PowerShell.Calls;
 
 namespace Kv.PowerShell.Remote;
 

@@ -6,8 +6,8 @@ using System.Collections.Generic;
 using System.Linq;
 using System.Management.Automation;
 using System.Text.RegularExpressions;
-using Kv.PowerShell.Client;
 using Kv.PowerShell.Errors;
+using Kv.PowerShell.Values;
 
 namespace Kv.PowerShell.Remote;
 

@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.Diagnostics;
 using System.Linq;
 using System.Threading;
+using Kv.PowerShell.Calls;
 using Kv.PowerShell.Client;
 using Kv.PowerShell.Errors;
 

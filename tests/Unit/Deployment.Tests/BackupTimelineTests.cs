@@ -1,7 +1,8 @@
 using System.Globalization;
-using Kv.PowerShell.Client;
+using Kv.PowerShell.Calls;
 using Kv.PowerShell.Commands;
 using Kv.PowerShell.Local;
+using Kv.PowerShell.Values;
 using static Deployment.Tests.Given;
 
 namespace Deployment.Tests;

@@ -5,6 +5,7 @@ using Kv.Client.Core.Text;
 using Kv.PowerShell.Access;
 using Kv.PowerShell.Client;
 using Kv.PowerShell.Model;
+using Kv.PowerShell.Values;
 using PSModule.Tests.Hosting;
 
 namespace PSModule.Tests.Access;

@@ -3,7 +3,7 @@
 using System.Net;
 using System.Security.Cryptography.X509Certificates;
 using Harness;
-using Kv.PowerShell.Client;
+using Kv.PowerShell.Certificates;
 using Kv.PowerShell.Errors;
 using PSModule.Tests.Hosting;
 

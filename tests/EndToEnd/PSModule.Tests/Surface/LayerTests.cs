@@ -9,7 +9,10 @@ namespace PSModule.Tests.Surface;
 public sealed partial class LayerTests
 {
     private static readonly string[] Layers =
-        ["Errors", "Client", "Access", "Model", "Local", "Remote", "Provider", "Commands"];
+    [
+        "Errors", "Libraries", "Values", "Certificates", "Client", "Calls", "Access", "Model", "Local",
+        "Remote", "Provider", "Commands",
+    ];
 
     private static readonly string Root = Commands.Source("PSModule");
 

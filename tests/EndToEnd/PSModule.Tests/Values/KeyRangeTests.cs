@@ -2,7 +2,7 @@
 
 using System.Text;
 using Kv.Client.Core.Text;
-using Kv.PowerShell.Client;
+using Kv.PowerShell.Values;
 
 namespace PSModule.Tests.Values;
 

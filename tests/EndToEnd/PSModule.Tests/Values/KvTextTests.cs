@@ -2,7 +2,6 @@
 
 using System.Text;
 using Kv.Client.Core.Text;
-using Kv.PowerShell.Client;
 
 namespace PSModule.Tests.Values;
 

@@ -3,7 +3,7 @@
 using System.Management.Automation;
 using Kv.PowerShell.Errors;
 
-namespace Kv.PowerShell.Client;
+namespace Kv.PowerShell.Values;
 
 internal static class KeyAdvice
 {

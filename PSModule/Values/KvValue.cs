@@ -9,7 +9,7 @@ using System.Xml;
 using Kv.PowerShell.Errors;
 using Newtonsoft.Json;
 
-namespace Kv.PowerShell.Client;
+namespace Kv.PowerShell.Values;
 
 /// <summary>Converts the values of cmdlets to bytes and back.</summary>
 internal static class KvValue

@@ -1,4 +1,4 @@
-using Kv.PowerShell.Client;
+using Kv.PowerShell.Libraries;
 
 namespace Kv.Client.Core.Tasks;
 

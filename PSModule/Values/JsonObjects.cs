@@ -16,7 +16,7 @@ using Kv.PowerShell.Errors;
 using Newtonsoft.Json;
 using Newtonsoft.Json.Linq;
 
-namespace Kv.PowerShell.Client;
+namespace Kv.PowerShell.Values;
 
 internal static class JsonObjects
 {

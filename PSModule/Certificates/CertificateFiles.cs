@@ -13,7 +13,7 @@ using System.Text.RegularExpressions;
 using Kv.Common.Net;
 using Kv.PowerShell.Errors;
 
-namespace Kv.PowerShell.Client;
+namespace Kv.PowerShell.Certificates;
 
 internal static class CertificateFiles
 {

@@ -8,10 +8,12 @@ using System.Collections.Generic;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
+using Kv.PowerShell.Client;
 using Kv.PowerShell.Client.Json;
 using Kv.PowerShell.Errors;
+using Kv.PowerShell.Values;
 
-namespace Kv.PowerShell.Client;
+namespace Kv.PowerShell.Calls;
 
 /// <param name="client">The connection to write to.</param>
 /// <param name="call">The context of the requests; each request has the full time limit.</param>

@@ -4,7 +4,7 @@ using Kv.PowerShell.Errors;
 using Newtonsoft.Json;
 using Newtonsoft.Json.Linq;
 
-namespace Kv.PowerShell.Client;
+namespace Kv.PowerShell.Values;
 
 /// <summary>For the module's SecretManagement vault, which is a script. Not for other use. It converts
 /// between a secret and the vault's entry, which has the properties Type and Value and which the vault stores

@@ -1,7 +1,9 @@
+using Kv.PowerShell.Client;
 using Kv.PowerShell.Client.Json;
 using Kv.PowerShell.Errors;
+using Kv.PowerShell.Values;
 
-namespace Kv.PowerShell.Client;
+namespace Kv.PowerShell.Calls;
 
 /// <summary>Finds the names of the locks and elections that are in use. The cluster has no list of
 /// them.</summary>

@@ -3,12 +3,13 @@
 
 using System.Collections.Generic;
 using System.Threading.Tasks;
+using Kv.PowerShell.Client;
 using Kv.PowerShell.Client.Json;
 using Kv.PowerShell.Errors;
 using Newtonsoft.Json;
 using Newtonsoft.Json.Linq;
 
-namespace Kv.PowerShell.Client;
+namespace Kv.PowerShell.Calls;
 
 internal static class KvPathCalls
 {

@@ -6,7 +6,7 @@ using System.Linq;
 using System.Management.Automation;
 using System.Numerics;
 
-namespace Kv.PowerShell.Client;
+namespace Kv.PowerShell.Values;
 
 internal static class NumberLiteral
 {

@@ -6,7 +6,7 @@ using System.Security.Cryptography.X509Certificates;
 using Kv.Common.Net;
 using Kv.PowerShell.Errors;
 
-namespace Kv.PowerShell.Client;
+namespace Kv.PowerShell.Certificates;
 
 /// <summary>A client certificate with its intermediate authorities. One that comes from files follows their
 /// renewals.</summary>

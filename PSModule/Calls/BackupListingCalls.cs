@@ -3,9 +3,10 @@
 using System;
 using System.Linq;
 using System.Threading.Tasks;
+using Kv.PowerShell.Client;
 using Kv.PowerShell.Errors;
 
-namespace Kv.PowerShell.Client;
+namespace Kv.PowerShell.Calls;
 
 internal static class BackupListingCalls
 {

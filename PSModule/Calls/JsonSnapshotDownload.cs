@@ -4,10 +4,11 @@ using System;
 using System.IO;
 using System.Threading;
 using System.Threading.Tasks;
+using Kv.PowerShell.Client;
 using Kv.PowerShell.Client.Json;
 using Kv.PowerShell.Errors;
 
-namespace Kv.PowerShell.Client;
+namespace Kv.PowerShell.Calls;
 
 internal sealed class JsonSnapshotDownload(JsonStream stream) : IDisposable
 {

@@ -6,7 +6,7 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 
-namespace Kv.PowerShell.Client;
+namespace Kv.PowerShell.Certificates;
 
 internal static class CertificateProof
 {

@@ -1,10 +1,11 @@
 // The calls of etcd's auth service.
 
 using System.Threading.Tasks;
+using Kv.PowerShell.Client;
 using Kv.PowerShell.Client.Json;
 using Kv.PowerShell.Errors;
 
-namespace Kv.PowerShell.Client;
+namespace Kv.PowerShell.Calls;
 
 internal static class AuthCalls
 {

@@ -6,7 +6,7 @@ using System.Management.Automation;
 using System.Text.RegularExpressions;
 using Kv.PowerShell.Errors;
 
-namespace Kv.PowerShell.Client;
+namespace Kv.PowerShell.Values;
 
 internal sealed class KeyRange(byte[] start, byte[]? end, WildcardPattern? filter, string description)
 {

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Numerics;
 
-namespace Kv.PowerShell.Client;
+namespace Kv.PowerShell.Values;
 
 /// <summary>The plain spelling of numbers, such as -12 or 0.5. It has no plus sign, exponent, spaces or
 /// needless zeros, and is the same in every culture. Each number has exactly one.</summary>

@@ -1,7 +1,6 @@
 using System.Text.RegularExpressions;
-using Kv.PowerShell.Client.Json;
 
-namespace Kv.PowerShell.Client;
+namespace Kv.PowerShell.Values;
 
 /// <summary>Recognizes claims on locks and elections, which exports and copies leave out.</summary>
 internal static class LockKeys

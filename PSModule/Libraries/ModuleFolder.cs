@@ -1,6 +1,6 @@
 // Kv.Startup.dll also compiles this file.
 
-namespace Kv.PowerShell.Client;
+namespace Kv.PowerShell.Libraries;
 
 /// <summary>Finds the files of the module.</summary>
 internal static class ModuleFolder

@@ -1,10 +1,11 @@
 // The hash of a member's keys, and the status of Kv's backup.
 
 using System.Threading.Tasks;
+using Kv.PowerShell.Client;
 using Kv.PowerShell.Client.Json;
 using Kv.PowerShell.Errors;
 
-namespace Kv.PowerShell.Client;
+namespace Kv.PowerShell.Calls;
 
 internal static class MaintenanceCalls
 {

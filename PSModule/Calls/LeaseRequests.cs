@@ -1,9 +1,10 @@
 // The calls of etcd's lease service.
 
+using Kv.PowerShell.Client;
 using Kv.PowerShell.Client.Json;
 using Kv.PowerShell.Errors;
 
-namespace Kv.PowerShell.Client;
+namespace Kv.PowerShell.Calls;
 
 internal static class LeaseRequests
 {

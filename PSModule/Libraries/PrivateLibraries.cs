@@ -1,6 +1,6 @@
 using System.Reflection;
 
-namespace Kv.PowerShell.Client;
+namespace Kv.PowerShell.Libraries;
 
 /// <summary>Loads Kv.Formats.dll and its libraries. Other modules may contain other versions of these
 /// libraries, so they are loaded in a separate context. Windows PowerShell has no such contexts, but can load

@@ -4,7 +4,7 @@ using System.Linq;
 using Kv.Common.Net;
 using static System.FormattableString;
 
-namespace Kv.PowerShell.Client;
+namespace Kv.PowerShell.Calls;
 
 /// <summary>Seconds that can be restored, in UTC. A snapshot without its log is a single second.</summary>
 internal sealed record BackupPeriod(DateTime From, DateTime To)

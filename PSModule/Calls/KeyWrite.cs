@@ -1,8 +1,9 @@
 using System.Runtime.InteropServices;
 using System.Security;
 using Kv.PowerShell.Errors;
+using Kv.PowerShell.Values;
 
-namespace Kv.PowerShell.Client;
+namespace Kv.PowerShell.Calls;
 
 /// <summary>The write of a plain value or a secret. A secret is stored first, and its key then gets the
 /// reference. This type is no request, so that the text cannot be sent as a put by mistake.</summary>

@@ -1,4 +1,6 @@
-namespace Kv.PowerShell.Client;
+using Kv.PowerShell.Client;
+
+namespace Kv.PowerShell.Calls;
 
 /// <summary>Uses claims and leases from code that cannot be asynchronous.</summary>
 internal static class HeldClaims

@@ -1,8 +1,10 @@
 using System.Linq;
 using System.Threading.Tasks;
+using Kv.PowerShell.Client;
 using Kv.PowerShell.Client.Json;
+using Kv.PowerShell.Values;
 
-namespace Kv.PowerShell.Client;
+namespace Kv.PowerShell.Calls;
 
 /// <summary>Keeps a command for the prefix app away from the keys of app-billing.</summary>
 internal static class FolderCalls
