@@ -28,7 +28,7 @@ internal sealed class AuditFilter(SearchAuditRequest search, AuditPosition posit
     private long _bytes;
     private long _earlierBytes;
 
-    /// <inheritdoc cref="Grpc.CallLog.FirstWatch"/>
+    /// <inheritdoc cref="Logging.CallLog.FirstWatch"/>
     public long FirstWatch { get; init; }
 
     /// <summary>True if all further lines are older than the period of the search.</summary>
