@@ -33,6 +33,21 @@ internal static class AccessCalls
         throw Changed("while they were read");
     }
 
+    public static async Task<AccessCaller> ReadCallerAsync(
+        this KvClient client, AuthStatusResponse status, KvCall call)
+    {
+        try
+        {
+            var own = await new SecurityClient(client.Core, call).ListAccessAsync(null).ConfigureAwait(false);
+            return new(own.Caller, IsChecked: !own.IsOpen, IsOnEtcd: false);
+        }
+        catch (KvException failure) when (failure.Code == KvStatusCode.Unimplemented)
+        {
+            // etcd does not report who the caller is.
+            return new(client.Options.CallerName, status.Enabled, IsOnEtcd: true);
+        }
+    }
+
     public static KvValueException Changed(string when) => new(
         KvErrorId.Conflict,
         System.Management.Automation.ErrorCategory.InvalidOperation,

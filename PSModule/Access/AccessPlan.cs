@@ -21,6 +21,11 @@ internal sealed record AccessStep(bool Adds, string? User, string? Role)
     };
 }
 
+/// <summary>Who runs a sync.</summary>
+/// <param name="Name">Null if neither the cluster nor the login shows it.</param>
+/// <param name="IsChecked">False while authentication is disabled.</param>
+internal sealed record AccessCaller(string? Name, bool IsChecked, bool IsOnEtcd);
+
 /// <summary>Decides how a cluster gets the users and roles of a file. etcd's API has no transactions for
 /// them, so the order of the steps matters: at no time does a user have access that neither the earlier state
 /// nor the file grants. Apart from that, additions come first, so that an interruption rarely takes access
@@ -48,17 +53,29 @@ internal sealed class AccessPlan(AccessPolicy current, AccessPolicy wanted, bool
     /// <summary>The number of removals that only -Delete would make.</summary>
     public int Kept => deletes ? 0 : Removals(current, wanted).Count();
 
+    /// <summary>Returns the plan of the same sync for another state of the cluster.</summary>
+    public AccessPlan From(AccessPolicy other) => new(other, wanted, deletes);
+
     /// <summary>Returns why nobody, or not the caller, could manage the cluster afterwards; null if they
     /// can.</summary>
-    /// <param name="callers">The users who may be the caller; empty without authentication.</param>
-    public string? FindLockout(IEnumerable<string> callers)
+    public string? FindLockout(AccessCaller caller)
     {
+        // Unlike Kv, etcd enables authentication even if nobody knows the password of root.
+        if (caller.IsOnEtcd && AddsRoot)
+        {
+            return "root would have no password. On etcd, first create root with New-KvUser";
+        }
+
         if (!StaysRoot(AccessPolicy.Root))
         {
             return "there would be no user root with the role root. Add 'root: [root]' below 'users:'";
         }
 
-        return callers.FirstOrDefault(caller => !StaysRoot(caller)) is { } loser
+        // A caller without a known name may be any user with the role root.
+        var callers = caller.Name is { } name
+            ? [name]
+            : current.Users.Keys.Where(user => current.Holds(user, AccessPolicy.Root));
+        return caller.IsChecked && callers.FirstOrDefault(user => !StaysRoot(user)) is { } loser
             ? $"the user '{loser}' would lose the role root, which this sync needs. Add it to the file, or "
                 + "connect as root"
             : null;

@@ -1,6 +1,7 @@
 using Kv.Client.Core.Calls;
 using Kv.Client.Core.Keys;
 using Kv.Client.Core.Messages;
+using Kv.Client.Core.Text;
 
 namespace Kv.Client.Core.Changes;
 
@@ -62,7 +63,7 @@ internal sealed class ChangePlanner(ClusterClient client, Call call, long revisi
         TransferIntent transfer => TransferAsync(transfer),
         RemoveIntent remove => RemoveByNameAsync(remove),
         UndoIntent undo => UndoAsync(undo),
-        PlanIntent saved => saved.Plan.VerifyAsync(client, _reader, call),
+        PlanIntent saved => VerifyAsync(saved.Plan),
     };
 
     private async Task<KeyChange> SyncAsync(SyncIntent sync)
@@ -118,6 +119,29 @@ internal sealed class ChangePlanner(ClusterClient client, Call call, long revisi
         var stored = await _reader.ReadKeysAsync(all.Select(one => one.Key)).ConfigureAwait(false);
         var alive = await LivingLeasesAsync(all).ConfigureAwait(false);
         return UndoRules.Decide(undo, byLastRevision.Values.Reverse(), stored, alive);
+    }
+
+    private async Task<KeyChange> VerifyAsync(SavedPlan plan)
+    {
+        RangeRequest[] folders = [KeyRanges.OfPrefix(plan.Prefix)];
+        var stored = await ReadAsync(_reader, folders, plan.Named()).ConfigureAwait(false);
+        var change = plan.Decide(client.Cluster.Id, stored);
+
+        // An absent key has no revision, so only the history shows that the plan was applied and then undone.
+        List<byte[]> added = [.. change.Differences.Where(one => one.Before is null).Select(one => one.Key)];
+        HashSet<string> names = [.. added.Select(KvText.Decode)];
+        foreach (var range in plan.RangesAround(added))
+        {
+            var finding = ChangeList.FindWriteAsync(client, range, plan.Revision, IsAdded, call);
+            if (await finding.ConfigureAwait(false) is { } written)
+            {
+                throw ChangeWriter.Conflict(client, [written], null);
+            }
+        }
+
+        return change;
+
+        bool IsAdded(byte[] key) => names.Contains(KvText.Decode(key));
     }
 
     /// <summary>Keeps only one page of keys in memory, besides those that are removed by name.</summary>

@@ -1,7 +1,5 @@
 using System.Globalization;
 using System.Security.Cryptography;
-using Kv.Client.Core.Calls;
-using Kv.Client.Core.Keys;
 using Kv.Client.Core.Messages;
 using Kv.Client.Core.Text;
 
@@ -75,26 +73,24 @@ internal sealed class SavedPlan
         return string.Concat(bytes.Select(part => part.ToString("x2", CultureInfo.InvariantCulture)));
     }
 
+    /// <summary>Returns the keys of the plan outside its folder.</summary>
+    public RangeRequest[] Named() =>
+        [.. from key in Keys() where !KeyBytes.Begins(key, Prefix) select new RangeRequest { Key = key }];
+
     /// <summary>Returns the change for the current keys. It is empty if the plan has already been
     /// applied.</summary>
-    /// <exception cref="Exception">A compared key has changed.</exception>
-    public async Task<KeyChange> VerifyAsync(ClusterClient client, KeyReader reader, Call call)
+    /// <param name="stored">The folder and the <see cref="Named"/> keys.</param>
+    /// <exception cref="PlanRefusal">A compared key has changed.</exception>
+    public KeyChange Decide(ulong clusterId, ComparedKeys stored)
     {
-        var keys = Stored.Concat(Puts).Select(row => row.Key).ToList();
-        HashSet<string> names = [.. keys.Select(KvText.Decode)];
-        var outside = keys.Where(key => !KeyBytes.Begins(key, Prefix));
-        var compared = await ComparedKeys.ReadAsync(
-            reader,
-            [KeyRanges.OfPrefix(Prefix)],
-            [.. outside.Select(key => new RangeRequest { Key = key })],
-            IsCompared).ConfigureAwait(false);
-        if (client.Cluster.Id != ClusterId)
+        if (clusterId != ClusterId)
         {
-            var message =
-                $"The plan is for cluster {ClusterId:x}, but this is cluster {client.Cluster.Id:x}.";
-            throw client.Conflict(message, null);
+            var message = $"The plan is for cluster {ClusterId:x}, but this is cluster {clusterId:x}.";
+            throw PlanRefusal.Conflict(message, null);
         }
 
+        HashSet<string> names = [.. Keys().Select(KvText.Decode)];
+        var compared = stored with { Includes = IsCompared };
         List<Difference> planned =
         [
             .. Puts.Select(row => new Difference(Find(row.Key), row)),
@@ -108,14 +104,17 @@ internal sealed class SavedPlan
             return new([]);
         }
 
-        ChangeWriter.RequireSameRevisions(client, changed);
-        if (!HashOf(compared.Included.Select(row => row.Value)).SequenceEqual(ValuesHash))
+        if (changed.Count > 0)
         {
-            throw client.Conflict("The plan is for another cluster with the same id.", null);
+            var message = ChangeWriter.DescribeConflict(changed.ConvertAll(one => one.Key));
+            throw PlanRefusal.Conflict(message, changed[0].After);
         }
 
-        var added = planned.Where(one => one.Before is null).Select(one => one.Key);
-        await RequireNeverWrittenAsync(client, [.. added], call).ConfigureAwait(false);
+        if (!HashOf(compared.Included.Select(row => row.Value)).SequenceEqual(ValuesHash))
+        {
+            throw PlanRefusal.Conflict("The plan is for another cluster with the same id.", null);
+        }
+
         return new([.. planned.OrderBy(one => one.Key, KeyBytes.Order)])
         {
             Compared = compared,
@@ -126,6 +125,20 @@ internal sealed class SavedPlan
 
         bool IsCompared(KeyValue row) =>
             names.Contains(KvText.Decode(row.Key)) || SyncIntent.MayRemove(row, IncludesLeased);
+    }
+
+    /// <summary>Returns few ranges that contain these sorted keys, and no other key outside the
+    /// folder.</summary>
+    public List<RangeRequest> RangesAround(List<byte[]> keys)
+    {
+        var inFolder = keys.FindAll(key => KeyBytes.Begins(key, Prefix));
+        var ranges = keys.Except(inFolder).Select(key => new RangeRequest { Key = key }).ToList();
+        if (inFolder.Count > 0)
+        {
+            ranges.Add(new() { Key = inFolder[0], RangeEnd = [.. inFolder[inFolder.Count - 1], 0] });
+        }
+
+        return ranges;
     }
 
     private static byte[] Number(long number) => KvText.Encode(number.ToString(CultureInfo.InvariantCulture));
@@ -145,33 +158,5 @@ internal sealed class SavedPlan
         return hash.GetHashAndReset();
     }
 
-    /// <summary>An absent key has no revision, so only the history shows that the plan was applied and then
-    /// undone.</summary>
-    private async Task RequireNeverWrittenAsync(ClusterClient client, List<byte[]> absent, Call call)
-    {
-        if (absent.Count == 0)
-        {
-            return;
-        }
-
-        var inFolder = absent.Where(key => KeyBytes.Begins(key, Prefix)).ToList();
-        var ranges = absent.Except(inFolder).Select(key => new RangeRequest { Key = key }).ToList();
-        if (inFolder.Count > 0)
-        {
-            ranges.Add(new() { Key = inFolder[0], RangeEnd = [.. inFolder[inFolder.Count - 1], 0] });
-        }
-
-        HashSet<string> names = [.. absent.Select(KvText.Decode)];
-        foreach (var range in ranges)
-        {
-            var written = await ChangeList.FindWriteAsync(client, range, Revision, IsAbsent, call)
-                .ConfigureAwait(false);
-            if (written is not null)
-            {
-                throw ChangeWriter.Conflict(client, [written], null);
-            }
-        }
-
-        bool IsAbsent(byte[] key) => names.Contains(KvText.Decode(key));
-    }
+    private IEnumerable<byte[]> Keys() => Stored.Concat(Puts).Select(row => row.Key);
 }

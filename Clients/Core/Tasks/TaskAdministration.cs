@@ -9,8 +9,7 @@ namespace Kv.Client.Core.Tasks;
 internal static class TaskAdministration
 {
     /// <summary>Makes a later call run an occurrence once more, and returns that occurrence.</summary>
-    /// <param name="occurrence">Null for the latest occurrence that has started. If the task has never run,
-    /// that is the latest one of its schedule.</param>
+    /// <param name="occurrence">Null for the latest one.</param>
     public static async Task<DateTime> RequestAsync(this TaskStore store, DateTime? occurrence, Call call)
     {
         DateTime wanted = default;
@@ -19,15 +18,8 @@ internal static class TaskAdministration
 
         TaskRecord Request(StoredTask task, DateTime now)
         {
-            wanted = Choose(store, task, occurrence, now);
-            var record = TaskChanges.Request(task.Record!, wanted);
-            if (record.Requests.Length > TaskChanges.RunsKept)
-            {
-                throw store.Refuse(
-                    $"The task '{store.Name}' already has {TaskChanges.RunsKept} requests to run again.");
-            }
-
-            return record;
+            (wanted, var refusal) = TaskRules.ChooseRepetition(task, occurrence, now);
+            return refusal is null ? TaskChanges.Request(task.Record!, wanted) : throw store.Refuse(refusal);
         }
     }
 
@@ -75,31 +67,6 @@ internal static class TaskAdministration
 
             store.RequireProgress(attempt);
         }
-    }
-
-    private static DateTime Choose(TaskStore store, StoredTask task, DateTime? occurrence, DateTime now)
-    {
-        var report = TaskReport.Of(task, now, TaskReport.DefaultGrace);
-        if ((occurrence ?? task.Record!.Newest?.Occurrence) is not { } wanted)
-        {
-            return report.State == TaskState.Unknown
-                ? throw store.Refuse(report.Detail)
-                : report.Schedule!.Parse().DueAt(now);
-        }
-
-        var runs = Array.FindAll(report.Runs, run => run.Occurrence == wanted);
-        if (runs.Length == 0)
-        {
-            throw store.Refuse($"The record of the task '{store.Name}' does not have that occurrence.");
-        }
-
-        if (Array.Exists(runs, run => run.Outcome == TaskOutcome.Running))
-        {
-            throw store.Refuse(
-                $"The task '{store.Name}' cannot run again yet. {TaskRules.DescribeHolder(task)}");
-        }
-
-        return wanted;
     }
 
     /// <param name="change">Gets the task and the cluster's time. Returns null if nothing changes.</param>

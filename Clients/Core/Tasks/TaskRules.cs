@@ -27,6 +27,9 @@ internal sealed record TaskDecision(TaskVerdict Verdict, DateTime Occurrence, st
 /// <summary>Decides whether a call runs a task. <see cref="TaskChanges"/> then changes the record.</summary>
 internal static class TaskRules
 {
+    /// <summary>How long a machine may need to find out that it cannot start a program.</summary>
+    public static readonly TimeSpan GiveBackTime = TimeSpan.FromSeconds(5);
+
     /// <param name="now">The time at which the call began.</param>
     public static TaskDecision Decide(StoredTask task, TaskCall call, DateTime now)
     {
@@ -48,6 +51,44 @@ internal static class TaskRules
         }
 
         return new(TaskVerdict.Busy, decision.Occurrence, DescribeHolder(task));
+    }
+
+    /// <summary>Returns whether a run has just started at an occurrence that was given back before.</summary>
+    public static bool MayBeGivenBack(StoredTask task, DateTime now) =>
+        task.Claims.Length > 0
+        && task.Record is { GivenBack: { } givenBack, Last: { } last }
+        && last.Occurrence == givenBack.Occurrence
+        && now - last.Start < GiveBackTime;
+
+    /// <summary>Returns the occurrence that an administrator's request repeats, or why it is
+    /// refused.</summary>
+    /// <param name="named">Null for the latest occurrence that has started. If the task has never run, that
+    /// is the latest one of its schedule.</param>
+    public static (DateTime Occurrence, string? Refusal) ChooseRepetition(
+        StoredTask task, DateTime? named, DateTime now)
+    {
+        var (record, report) = (task.Record!, TaskReport.Of(task, now, TaskReport.DefaultGrace));
+        var known = named ?? record.Newest?.Occurrence;
+        if (known is null && report.State == TaskState.Unknown)
+        {
+            return (default, report.Detail);
+        }
+
+        var wanted = known ?? report.Schedule!.Parse().DueAt(now);
+        var runs = Array.FindAll(report.Runs, run => run.Occurrence == wanted);
+        if (known is not null && runs.Length == 0)
+        {
+            return (wanted, $"The record of the task '{task.Name}' does not have that occurrence.");
+        }
+
+        if (Array.Exists(runs, run => run.Outcome == TaskOutcome.Running))
+        {
+            return (wanted, $"The task '{task.Name}' cannot run again yet. {DescribeHolder(task)}");
+        }
+
+        return TaskChanges.Request(record, wanted).Requests.Length > TaskChanges.RunsKept
+            ? (wanted, $"The task '{task.Name}' already has {TaskChanges.RunsKept} requests to run again.")
+            : (wanted, null);
     }
 
     public static string DescribeHolder(StoredTask task) =>

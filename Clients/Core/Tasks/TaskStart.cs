@@ -12,9 +12,6 @@ namespace Kv.Client.Core.Tasks;
 /// <param name="Turn">The run that the caller must carry out; null if there is none.</param>
 internal sealed record TaskStart(TaskDecision Decision, ClusterTime Time, TaskTurn? Turn)
 {
-    /// <summary>How long a machine may need to find out that it cannot start a program.</summary>
-    private static readonly TimeSpan GiveBackTime = TimeSpan.FromSeconds(5);
-
     /// <summary>Returns what a call would do, and changes nothing.</summary>
     public static async Task<TaskDecision> PreviewAsync(ClusterClient client, TaskCall asked, Call call)
     {
@@ -76,15 +73,11 @@ internal sealed record TaskStart(TaskDecision Decision, ClusterTime Time, TaskTu
     /// given back, a call waits to see whether a run that has just started really continues.</summary>
     private static async Task<StoredTask> ReadWithRetriesAsync(TaskStore store, ClusterTime time, Call call)
     {
-        var limit = new Deadline(store.Client.Runtime, GiveBackTime);
+        var limit = new Deadline(store.Client.Runtime, TaskRules.GiveBackTime);
         while (true)
         {
             var task = await store.ReadAsync(call).ConfigureAwait(false);
-            var isDoubtful = task.Claims.Length > 0
-                && task.Record is { GivenBack: { } givenBack, Last: { } last }
-                && last.Occurrence == givenBack.Occurrence
-                && time.Now - last.Start < GiveBackTime;
-            if (!isDoubtful || limit.IsOver)
+            if (!TaskRules.MayBeGivenBack(task, time.Now) || limit.IsOver)
             {
                 return task;
             }

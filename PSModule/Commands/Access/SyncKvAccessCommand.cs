@@ -49,7 +49,8 @@ public sealed class SyncKvAccessCommand : KvClusterCommandBase
         var cluster = Send(static (client, call) => client.ReadPolicyAsync(call));
         var wanted = new AccessFileReader(cluster.Policy, Delete).Read(path);
         var plan = new AccessPlan(cluster.Policy, wanted, Delete);
-        if (FindLockout(plan, cluster) is { } lockout)
+        var caller = Send((client, call) => client.ReadCallerAsync(cluster.Status, call));
+        if (plan.FindLockout(caller) is { } lockout)
         {
             throw KeyFile.Invalid(Printable.Line($"{path} was not applied, because {lockout}."));
         }
@@ -76,7 +77,8 @@ public sealed class SyncKvAccessCommand : KvClusterCommandBase
             MyInvocation.MyCommand.Name,
             out var reason))
         {
-            Apply(plan, cluster, wanted);
+            new AccessSync(ReadRevision, ReadPolicy, () => Run(plan))
+                .Apply(plan, cluster.Status.AuthRevision);
             Say($"{target}: {summary}.{kept}");
             // A command that ends the pipeline early must not interrupt the changes.
             Emit(plan);
@@ -90,54 +92,17 @@ public sealed class SyncKvAccessCommand : KvClusterCommandBase
     private void Emit(AccessPlan plan) =>
         plan.Steps.ForEach(step => WriteObject(new KvAccessDifference(step)));
 
-    private string? FindLockout(AccessPlan plan, ClusterPolicy cluster)
+    private void Run(AccessPlan plan)
     {
-        try
-        {
-            var own =
-                Send(static (client, call) => new SecurityClient(client.Core, call).ListAccessAsync(null));
-            return plan.FindLockout(own.IsOpen ? [] : [own.Caller]);
-        }
-        catch (KvException failure) when (failure.Code == KvStatusCode.Unimplemented)
-        {
-            // Unlike Kv, etcd enables authentication even if nobody knows the password of root.
-            return plan.AddsRoot
-                ? "root would have no password. On etcd, first create root with New-KvUser"
-                : plan.FindLockout(cluster.Status.Enabled ? PossibleCallers(cluster.Policy) : []);
-        }
-    }
-
-    /// <summary>etcd does not report who the caller is. If the login does not show it either, the caller may
-    /// be any user with the role root.</summary>
-    private IEnumerable<string> PossibleCallers(AccessPolicy policy) =>
-        Used.Client.Options.CallerName is { } name
-        ? [name]
-        : policy.Users.Keys.Where(user => policy.Holds(user, AccessPolicy.Root));
-
-    private void Apply(AccessPlan plan, ClusterPolicy before, AccessPolicy wanted)
-    {
-        if (ReadRevision() != before.Status.AuthRevision)
-        {
-            throw AccessCalls.Changed("since the comparison, so nothing was changed");
-        }
-
         RunSteps(plan.Steps);
         if (plan.AddsRoot)
         {
             WriteWarning(
                 "The new user root has no password. Set one with Set-KvUser before Enable-KvAuthentication.");
         }
-
-        // Each step raises the revision by one.
-        if (ReadRevision() != before.Status.AuthRevision + plan.Steps.Count)
-        {
-            var after = Send(static (client, call) => client.ReadPolicyAsync(call));
-            if (new AccessPlan(after.Policy, wanted, Delete).Steps.Count > 0)
-            {
-                throw AccessCalls.Changed("during the sync, so the cluster does not match the file");
-            }
-        }
     }
+
+    private AccessPolicy ReadPolicy() => Send(static (client, call) => client.ReadPolicyAsync(call)).Policy;
 
     private long ReadRevision() => Send(static (client, call) => client.AuthStatusAsync(call)).AuthRevision;
 

@@ -134,7 +134,7 @@ public sealed class AccessFileTests
         string file, bool deletes, string caller, string? refusal)
     {
         var lockout = new AccessPlan(Read("users: { root: [root], boss: [root] }"), Read(file), deletes)
-            .FindLockout([caller]);
+            .FindLockout(new(caller, IsChecked: true, IsOnEtcd: false));
         Assert.Equal(refusal is null, lockout is null);
         Assert.Contains(refusal ?? "", lockout ?? "", StringComparison.Ordinal);
     }
