@@ -7,19 +7,17 @@ using Kv.PowerShell.Client;
 using Kv.PowerShell.Errors;
 using Kv.PowerShell.Local;
 using Kv.PowerShell.Model;
-using Kv.PowerShell.Values;
 
 namespace Kv.PowerShell.Commands;
 
 /// <summary>Base class of the cmdlets that use a connection. Selects the connection and the time limit, and
 /// writes messages about requests to the verbose and debug streams.</summary>
-public abstract class KvConnectedCommandBase : KvCommandBase
+public abstract partial class KvConnectedCommandBase : KvCommandBase
 {
     private readonly Dictionary<KvClient, CommandRevisions> _revisions = [];
     private KvConnection? _used;
     private KvConnection? _default;
     private object? _usedFor;
-    private HashSet<string> _typed = [];
     private bool _showsDetails = true;
 
     /// <summary>The connection to use, or the name of its cluster. By default, that of the
@@ -61,7 +59,7 @@ public abstract class KvConnectedCommandBase : KvCommandBase
     private protected override void BeginCommand()
     {
         base.BeginCommand();
-        _typed = [.. MyInvocation.BoundParameters.Where(p => !IsComputed(p)).Select(static p => p.Key)];
+        NoteTypedParameters();
         _default = Session.Default;
         _showsDetails = ShowsDetails;
         if (!AwaitsConnection && !FollowsInput)
@@ -69,40 +67,6 @@ public abstract class KvConnectedCommandBase : KvCommandBase
             Use();
         }
     }
-
-    /// <summary>True if the parameter has one value for the whole command, which is therefore already
-    /// available in BeginCommand.</summary>
-    private protected bool IsTyped(string parameter) => _typed.Contains(parameter);
-
-    /// <summary>True if the parameter's value comes from the pipeline, directly or through a script block.
-    /// Piped names are data, which may contain any character, so they are exact, except as in
-    /// <see cref="IsPipedPattern"/>.</summary>
-    private protected bool IsPiped(string parameter) =>
-        !IsTyped(parameter)
-        && MyInvocation.BoundParameters.TryGetValue(parameter, out var value)
-        && value is not null;
-
-    /// <summary>True for a script block that computes the parameter from each pipeline item. Until the first
-    /// item, PowerShell lists such a parameter as bound, with a placeholder of another type.</summary>
-    private bool IsComputed(KeyValuePair<string, object> bound) =>
-        MyInvocation.ExpectingInput
-        && bound.Value is not (null or PSObject)
-        && GetType().GetProperty(bound.Key)?.PropertyType.IsInstanceOfType(bound.Value) == false;
-
-    /// <summary>The current pipeline item if it is a string.</summary>
-    private protected string? PipedText => PipedItem as string;
-
-    /// <summary>For cmdlets that only read: true if the name is a piped string with *, and nothing has
-    /// exactly this name.</summary>
-    private protected bool IsPipedPattern(string name, Func<bool> exists) => name.Contains("*") && PipedText == name && !exists();
-
-    /// <summary>Replaces a piped key by a pattern if <see cref="IsPipedPattern"/> holds at a
-    /// revision.</summary>
-    private protected KeyRange ExpandPiped(KeyRange range, long revision = 0, bool isSerializable = false) =>
-        range.IsSingle && KvText.Decode(range.Start) is var name && IsPipedPattern(name, () => Send((client, call) => client.RangeAsync(
-            new RangeRequest { Key = range.Start, Revision = revision, Serializable = isSerializable, CountOnly = true }, call)).Count > 0)
-            ? KeyRange.Pattern(name)
-            : range;
 
     /// <summary>Selects the connection for the next requests. A command keeps its default, even if the
     /// pipeline connects elsewhere.</summary>
@@ -118,8 +82,7 @@ public abstract class KvConnectedCommandBase : KvCommandBase
     }
 
     /// <summary>Selects a connection to the cluster from which objects were read, unless -Connection is
-    /// given. Within that cluster, the default connection comes first, because it may have another
-    /// user.</summary>
+    /// given.</summary>
     private protected void UseOriginOf(object?[] objects)
     {
         var origins = KvClusterItem.OriginsOf(objects).Distinct().ToList();
@@ -129,32 +92,8 @@ public abstract class KvConnectedCommandBase : KvCommandBase
             return;
         }
 
-        if (origins.Find(other => !other.HasSameCluster(origins[0])) is { } foreign)
-        {
-            End(Ambiguous($"The objects come from {origins[0]} and from {foreign}."), null);
-        }
-
-        if (_default is not null
-            && !_default.HasSameCluster(origins[0])
-            && !KvClusterItem.IsDefinite(objects))
-        {
-            End(
-                Ambiguous($"The object comes from {origins[0]}, but the default connection is {_default}."),
-                null);
-        }
-
-        KvConnection?[] candidates = [_default, .. origins, .. Enumerable.Reverse(Session.Connections())];
-        var open = Array.Find(candidates, one => one is { IsOpen: true } && one.HasSameCluster(origins[0]));
-        if (open is null)
-        {
-            var message = $"The object comes from {origins[0]}, which is no longer connected. "
-                + "Connect again, or specify -Connection.";
-            End(
-                new KvConnectionException(KvErrorId.NotConnected, ErrorCategory.ConnectionError, message),
-                origins[0]);
-        }
-
-        Use(open);
+        var choice = new OriginChoice(_default, Session.Connections());
+        Use(EndOnFailure(origins[0], () => choice.For(origins, KvClusterItem.IsDefinite(objects))));
     }
 
     /// <summary>Selects the connection that acquired a lock or a leadership, which has the right to release
@@ -170,9 +109,6 @@ public abstract class KvConnectedCommandBase : KvCommandBase
             UseOriginOf([held]);
         }
     }
-
-    private protected static KvConnectionException Ambiguous(string reason) => KvConnectionException.Invalid(
-        KvErrorId.ClusterMismatch, $"{reason} Specify the cluster to change with -Connection.");
 
     /// <summary>Writes an object, which remembers its cluster.</summary>
     private protected new void WriteObject(object? item) => base.WriteObject(WithOrigin(item));
@@ -287,30 +223,4 @@ public abstract class KvConnectedCommandBase : KvCommandBase
         EndsCommand = true,
         RecommendedAction = "Run Connect-KvCluster first, or pass a connection with -Connection.",
     };
-}
-
-/// <summary>Base class of the cmdlets for a whole cluster. They accept connections from the
-/// pipeline.</summary>
-public abstract class KvClusterCommandBase : KvConnectedCommandBase
-{
-    /// <summary>The connection to use, or the name of its cluster. By default, that of the
-    /// runspace.</summary>
-    [Parameter(ValueFromPipeline = true)]
-    [NotUnset]
-    [ConnectionTransformation]
-    [ConnectionName]
-    public override KvConnection? Connection { get; set; }
-
-    /// <summary>Does nothing, since a piped connection is not bound yet.</summary>
-    private protected override void BeginCommand()
-    {
-    }
-
-    private protected override void ProcessItem()
-    {
-        Use();
-        Try(Used, Act);
-    }
-
-    private protected abstract void Act();
 }

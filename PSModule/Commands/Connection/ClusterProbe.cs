@@ -4,6 +4,7 @@ using System.Diagnostics;
 using System.Linq;
 using System.Management.Automation;
 using System.Threading.Tasks;
+using Kv.PowerShell.Calls;
 using Kv.PowerShell.Client;
 using Kv.PowerShell.Client.Json;
 using Kv.PowerShell.Errors;
@@ -36,6 +37,25 @@ internal sealed class ClusterProbe(ConnectKvClusterCommand command)
         }
 
         return command.Wait(FirstContact.ChooseAsync(client.Core, contacts, NewCall(client.Options)));
+    }
+
+    /// <summary>Returns the endpoints of the client, followed by the client URLs of all members.</summary>
+    public KvEndpoint[] FindEndpoints(KvClient client)
+    {
+        var call = new KvCall(client.Options.OperationTimeout, command.Stop);
+        var members = command.Wait(client.MemberListAsync(call)).Members;
+        var known = client.Core.Members.InOrder().Select(KvClient.EndpointOf).ToList();
+        var found = members.SelectMany(static m => m.ClientUrls ?? []).Select(KvEndpoint.Parse).ToList();
+        // A failover must not take a connection from TLS to plain HTTP.
+        var plain = found.FindAll(static url => !url.IsTls);
+        if (plain.Count > 0 && known.All(static url => url.IsTls))
+        {
+            var urls = string.Join(", ", plain.Select(static url => url.Text));
+            command.WriteWarning($"Skipping {urls}, because this connection uses TLS.");
+            found = found.FindAll(static url => url.IsTls);
+        }
+
+        return [.. known.Concat(found).GroupBy(static e => e.Text).Select(static g => g.First())];
     }
 
     private static bool IsMismatch(KvException? failure) => failure?.ErrorId == KvErrorId.ClusterMismatch;

@@ -8,7 +8,6 @@ using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 using System.Text.RegularExpressions;
 using Kv.Common.Options;
-using Kv.PowerShell.Certificates;
 using Kv.PowerShell.Client;
 using Kv.PowerShell.Errors;
 using Kv.PowerShell.Local;
@@ -190,6 +189,8 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
     [KeyTransformation]
     public string? Prefix { get; set; }
 
+    private TlsChoice Tls => new(this, _target, FullPath);
+
     /// <summary>Checks the arguments. Validation attributes cannot do that, because their errors end only the
     /// statement, and the script would continue with the earlier connection.</summary>
     private protected override void BeginCommand()
@@ -243,7 +244,7 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
             _login = SelectLogin();
             _target = FindTarget();
             var profileId = _clusterId = _target.Profile?.ClusterId ?? _pipedId?.Invoke();
-            client = Open(UsesTls() ? "https" : "http");
+            client = Open(Tls.IsRequired || _identity is not null ? "https" : "http");
             var status = new ClusterProbe(this).Ask(client);
             if (DiscoverMember)
             {
@@ -267,7 +268,9 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
         }
         catch (KvException failure)
         {
-            End(ExplainUnknownName(failure), Wanted().ToArray());
+            var isTypedWord = _target.Profile is null && _given.Count == 1;
+            var explained = isTypedWord ? UnknownName.Explain(failure, _given[0], KnownNames) : failure;
+            End(explained, Wanted().ToArray());
         }
         finally
         {
@@ -275,37 +278,8 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
         }
     }
 
-    /// <summary>A single word that names no cluster is tried as a host. If that fails, the word is more
-    /// likely a mistyped name.</summary>
-    private KvException ExplainUnknownName(KvException failure)
-    {
-        var isHostFailure = failure.ErrorId is KvErrorId.LoginNotProtected or KvErrorId.EndpointUnavailable;
-        if (!isHostFailure || _target.Profile is not null || _given.Count != 1)
-        {
-            return failure;
-        }
-
-        var name = _given[0];
-        var isHost = name.Contains(".") || name.Equals("localhost", StringComparison.OrdinalIgnoreCase);
-        if (isHost || !ClusterProfile.IsName(name))
-        {
-            return failure;
-        }
-
-        var known = string.Join(", ", EndOnFailure(name, () => KnownClusters.Names(Session)));
-        var choice = known.Length == 0
-            ? "Add its profile with Import-KvProfile."
-            : $"Known clusters: {known}.";
-        var asHost = failure.ErrorId is KvErrorId.LoginNotProtected
-            ? $"To log in at a host of that name, write https://{name}:2379."
-            : $"The name was also tried as a host. {failure.Message}";
-        var message = $"No cluster has the name '{name}'. {choice} {asHost}";
-        return new KvConnectionException(failure.ErrorId, failure.Category, message, failure)
-        {
-            Code = failure.Code,
-            RecommendedAction = failure.RecommendedAction,
-        };
-    }
+    private string KnownNames() =>
+        string.Join(", ", EndOnFailure(_given[0], () => KnownClusters.Names(Session)));
 
     /// <summary>An installed or imported cluster has a profile. A connection and its status pass on
     /// theirs.</summary>
@@ -450,18 +424,6 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
         return resolver.Resolve(Name, _given, started) ?? resolver.Hosts([EndpointDefault]);
     }
 
-    /// <summary>True if a setting has no effect without TLS, so that a host without a scheme must use
-    /// TLS.</summary>
-    private bool UsesTls() =>
-        _target.RequiresTls
-        || _identity is not null
-        || CACertificate is not null
-        || AuthorityFile() is not null
-        || (Certificate, CertificateThumbprint, CertificateFile) is not (null, null, null)
-        || Variable("ETCDCTL_CERT") is not null
-        || SkipCertificateCheck
-        || SslProtocol != SslProtocols.None;
-
     private IEnumerable<string> Wanted() =>
         _target.Endpoints.SelectMany(static t => t.Split(','))
             .Select(static t => t.Contains("@") ? Regex.Replace(t.Trim(), UserInfo, "") : t.Trim())
@@ -493,67 +455,19 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
         RetryInterval = TimeSpan.FromSeconds(RetryIntervalSec),
         Proxy = Proxy,
         SslProtocols = SslProtocol,
-        ClientIdentity = ClientIdentity(),
-        AuthorityFile = AuthorityFile(),
-        Authorities = new X509Certificate2Collection(AuthorityFile() is { } file ? CertificateFiles.Authorities(file) : CACertificate ?? []),
-        SkipCertificateCheck = SkipCertificateCheck
-            || string.Equals(Environment.GetEnvironmentVariable("ETCDCTL_INSECURE_SKIP_TLS_VERIFY"), "true", StringComparison.OrdinalIgnoreCase),
+        ClientIdentity = Tls.ReadIdentity(),
+        AuthorityFile = Tls.AuthorityFile,
+        Authorities = Tls.ReadAuthorities(),
+        SkipCertificateCheck = Tls.SkipsCheck,
         Token = _login.Token,
         Identity = _identity,
         Credential = _login.Credential,
         AllowsUnencryptedLogin = AllowUnencryptedAuthentication,
     };
 
-    private ClientIdentity? ClientIdentity()
-    {
-        if (CertificateThumbprint is not null)
-        {
-            return new(CertificateFiles.FromStore(CertificateThumbprint));
-        }
-
-        var file = CertificateFile ?? (Certificate is null ? Variable("ETCDCTL_CERT") : null);
-        var key = KeyFile ?? (CertificateFile is null ? Variable("ETCDCTL_KEY") : null);
-        if (file is null && KeyFile is not null)
-        {
-            throw KvConnectionException.Invalid(
-                KvErrorId.CertificateInvalid, "-KeyFile needs -CertificateFile.");
-        }
-
-        if (file is null)
-        {
-            return Certificate is null ? null : new(Certificate);
-        }
-
-        return new(FullPath(file), key is null ? null : FullPath(key));
-    }
-
-    private string? AuthorityFile()
-    {
-        var file = CACertificateFile is { Length: > 0 } given ? given
-            : CACertificate is not null ? null
-            : _target.AuthorityFile;
-        return file is null ? null : FullPath(file);
-    }
-
-    private static string? Variable(string name) =>
-        Environment.GetEnvironmentVariable(name) is { } value && !string.IsNullOrWhiteSpace(value) ? value : null;
-
     private KvClient Discover(KvClient client)
     {
-        var call = new KvCall(client.Options.OperationTimeout, Stop);
-        var members = Wait(client.MemberListAsync(call)).Members;
-        var known = client.Core.Members.InOrder().Select(KvClient.EndpointOf).ToList();
-        var found = members.SelectMany(static m => m.ClientUrls ?? []).Select(KvEndpoint.Parse).ToList();
-        // A failover must not take a connection from TLS to plain HTTP.
-        var plain = found.FindAll(static url => !url.IsTls);
-        if (plain.Count > 0 && known.All(static url => url.IsTls))
-        {
-            var urls = string.Join(", ", plain.Select(static url => url.Text));
-            WriteWarning($"Skipping {urls}, because this connection uses TLS.");
-            found = found.FindAll(static url => url.IsTls);
-        }
-
-        var wider = Open([.. known.Concat(found).GroupBy(static e => e.Text).Select(static g => g.First())]);
+        var wider = Open(new ClusterProbe(this).FindEndpoints(client));
         client.Dispose();
         return wider;
     }

@@ -261,7 +261,8 @@ public sealed class SetKvKeyCommand : KvConnectedCommandBase, ICommented
             && KvClusterItem.OriginsOf(isKeyTyped ? Key : PipedItem).FirstOrDefault() is { } origin
             && !origin.HasSameCluster(Used))
         {
-            throw Ambiguous($"The key '{Key}' comes from {origin}, but the default connection is {Used}.");
+            throw OriginChoice.Ambiguous(
+                $"The key '{Key}' comes from {origin}, but the default connection is {Used}.");
         }
     }
 

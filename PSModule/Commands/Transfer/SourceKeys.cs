@@ -17,6 +17,32 @@ internal sealed class SourceKeys(string source, string destination, string separ
 
     public bool ExcludesSecrets { get; init; }
 
+    /// <summary>Returns the one folder that the source prefixes of a sync name.</summary>
+    /// <exception cref="KvValueException">It cannot be synced to the prefix.</exception>
+    public static string FolderOf(IReadOnlyCollection<string> sources, string prefix, string separator)
+    {
+        if (prefix.Length == 0)
+        {
+            throw KvValueException.Conflict("-SourcePrefix needs a -Prefix, which names the destination.");
+        }
+
+        if (sources.Count > 1)
+        {
+            throw KvValueException.Conflict("A sync has one source prefix, but the pipeline has several.");
+        }
+
+        var from = new KeyPrefix(sources.Single(), separator).Folder;
+        var to = new KeyPrefix(prefix, separator).Folder;
+        if (from.StartsWith(to, StringComparison.Ordinal) || to.StartsWith(from, StringComparison.Ordinal))
+        {
+            throw KvValueException.Conflict(
+                $"'{from}' and '{to}' overlap, so the sync would change its own source. "
+                + "Use two separate folders.");
+        }
+
+        return from;
+    }
+
     /// <exception cref="KvValueException">The folder has no keys, has a secret, or exceeds the limits of a
     /// file.</exception>
     public async Task<KeyLayer> ReadAsync(ClusterClient client, Call call)

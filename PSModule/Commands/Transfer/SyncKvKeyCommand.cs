@@ -12,7 +12,7 @@ namespace Kv.PowerShell.Commands;
 /// and only if the keys have not changed since the comparison.</summary>
 [Cmdlet(VerbsData.Sync, "KvKey", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.Medium, DefaultParameterSetName = ByPath)]
 [OutputType(typeof(KvFileDifference))]
-public sealed class SyncKvKeyCommand : KeyFileCommandBase
+public sealed partial class SyncKvKeyCommand : KeyFileCommandBase
 {
     private const string ByRow = "InputObject";
     private const string ByPlan = "Plan";
@@ -229,32 +229,13 @@ public sealed class SyncKvKeyCommand : KeyFileCommandBase
 
     private void SyncSource()
     {
-        if (Prefix.Length == 0)
-        {
-            throw KvValueException.Conflict("-SourcePrefix needs a -Prefix, which names the destination.");
-        }
-
-        if (_sources.Count > 1)
-        {
-            throw KvValueException.Conflict("A sync has one source prefix, but the pipeline has several.");
-        }
-
-        var source = new KeyPrefix(_sources.Single(), Separator).Folder;
-        var destination = Destination.Folder;
-        if (source.StartsWith(destination, StringComparison.Ordinal)
-            || destination.StartsWith(source, StringComparison.Ordinal))
-        {
-            throw KvValueException.Conflict(
-                $"'{source}' and '{destination}' overlap, so the sync would change its own source. "
-                + "Use two separate folders.");
-        }
-
+        var source = SourceKeys.FolderOf(_sources, Prefix, Separator);
         if (Format is not null)
         {
             throw KvValueException.Conflict("-Format is for files, and cannot be used with -SourcePrefix.");
         }
 
-        var keys = new SourceKeys(source, destination, Separator)
+        var keys = new SourceKeys(source, Destination.Folder, Separator)
         {
             IncludesLeased = IncludeLeased,
             ExcludesSecrets = ExcludeSecrets,
@@ -305,49 +286,6 @@ public sealed class SyncKvKeyCommand : KeyFileCommandBase
 
         string? SourceOf(Difference one) =>
             layers.Values.TryGetValue(KvText.Decode(one.Key), out var value) ? value.Path : null;
-    }
-
-    private void SavePlan(string path, Review review, SavedPlan plan, string digest)
-    {
-        if (Files.Contains(path))
-        {
-            throw KvValueException.InvalidArgument($"The plan would replace its source file '{path}'.");
-        }
-
-        plan.Comment = Comment;
-        Check(review.Change, isForOtherUser: true);
-        var saves = ShouldProcess(path, "Save the plan");
-        if (saves)
-        {
-            WriteFile(path, mayReplace: true, part => PlanFile.Write(part, plan));
-        }
-
-        // The next command may end the pipeline at the first difference, so the file comes first.
-        Emit(review, review.Change.Differences);
-        if (saves)
-        {
-            Say($"Saved the plan {digest} for {Used}: {review.Summary}.");
-        }
-    }
-
-    private void ApplyPlan(string path)
-    {
-        var plan = PlanFile.Read(path);
-        var digest = plan.Digest();
-        if (IsTyped(nameof(Digest)) && !digest.Equals(Digest?.Trim(), StringComparison.OrdinalIgnoreCase))
-        {
-            var message = $"The plan {path} has the digest {digest}, not '{Digest}', so it is not the "
-                + "reviewed plan. Nothing was written. To review it, add -WhatIf, and omit -Digest.";
-            throw new KvConflictException(message, null);
-        }
-
-        Comment = IsTyped(nameof(Comment)) ? Comment : plan.Comment;
-        Apply(new(PlanChange(new PlanIntent(plan)), $"the plan {digest} in {path}", 0, PassThru, ShowValue)
-        {
-            Describe = one => new KvFileDifference(one, null, digest, ShowValue),
-            WhenDone = $"Applied the plan {digest} to {Used}",
-            WhenEmpty = $"There is nothing to do: the keys already match the plan {digest}.",
-        });
     }
 
     /// <summary>Piped keys and the format Exact have full names, so -Prefix only limits which keys may
