@@ -1,3 +1,5 @@
+using Microsoft.Win32.SafeHandles;
+
 namespace Kv.Ctl.Supervision;
 
 /// <summary>Runs a program that must end before a claim expires.</summary>
@@ -15,17 +17,18 @@ internal static class LockProgram
     /// <summary>Returns the program's exit code.</summary>
     /// <param name="lost">Ends the program and its descendants before the claim can expire.</param>
     /// <param name="stop">Also ends them, but on Linux they get the <see cref="CleanupTime"/>.</param>
+    /// <param name="output">On Linux, replaces the program's standard output.</param>
     /// <exception cref="TaskNotStartedException">The program cannot be started.</exception>
     public static async Task<int> RunAsync(
         string[] program, IReadOnlyDictionary<string, string> variables, Claim claim, CancellationToken lost,
-        CancellationToken stop)
+        CancellationToken stop, SafeFileHandle? output = null)
     {
         if (OperatingSystem.IsLinux())
         {
             var life = claim.Keeper!.TimeToLive;
             // Half of the time between the loss and the end of the lease remains for SIGKILL.
             var grace = Durations.Min((life - LeaseState.SafeLife(life)) / 2, GraceMax);
-            return await ProgramGuard.RunAsync(program, variables, grace, lost, stop);
+            return await ProgramGuard.RunAsync(program, variables, output, grace, lost, stop);
         }
 
         using var end = CancellationTokenSource.CreateLinkedTokenSource(lost, stop);

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.IO.Pipes;
 using System.Runtime.Versioning;
+using Microsoft.Win32.SafeHandles;
 
 namespace Kv.Ctl.Supervision;
 
@@ -27,11 +28,11 @@ internal static partial class ProgramGuard
     /// <param name="grace">The time between SIGTERM and SIGKILL after a loss.</param>
     /// <exception cref="TaskNotStartedException">The program cannot be started.</exception>
     public static async Task<int> RunAsync(
-        string[] program, IReadOnlyDictionary<string, string> variables, TimeSpan grace,
-        CancellationToken lost, CancellationToken stop)
+        string[] program, IReadOnlyDictionary<string, string> variables, SafeFileHandle? output,
+        TimeSpan grace, CancellationToken lost, CancellationToken stop)
     {
         using var orphans = ProcessTree.Adopt();
-        var status = await RunGuardAsync(program, variables, grace, lost, stop);
+        var status = await RunGuardAsync(program, variables, output, grace, lost, stop);
         if (status.Signal is null)
         {
             return status.ExitCode;
@@ -44,8 +45,8 @@ internal static partial class ProgramGuard
     }
 
     private static async Task<ProcessExitStatus> RunGuardAsync(
-        string[] program, IReadOnlyDictionary<string, string> variables, TimeSpan grace,
-        CancellationToken lost, CancellationToken stop)
+        string[] program, IReadOnlyDictionary<string, string> variables, SafeFileHandle? output,
+        TimeSpan grace, CancellationToken lost, CancellationToken stop)
     {
         using var orders = new AnonymousPipeServerStream(PipeDirection.Out, HandleInheritability.Inheritable);
         using var ordersEnd = orders.ClientSafePipeHandle;
@@ -54,13 +55,14 @@ internal static partial class ProgramGuard
         // The probes of the relay have started, so only the guard inherits this pipe.
         using var report = new AnonymousPipeServerStream(PipeDirection.In, HandleInheritability.Inheritable);
         using var reportEnd = report.ClientSafePipeHandle;
-        using var guard = LockProgram.Starting(() => Subprocess.Start(
-            [
-                .. OwnProgram(), Command, orders.GetClientHandleAsString(), report.GetClientHandleAsString(),
-                $"{grace.Ticks}", Subprocess.Find(program[0]), .. program[1..],
-            ],
-            variables,
-            hasInput: true));
+        string[] command =
+        [
+            .. OwnProgram(), Command, orders.GetClientHandleAsString(), report.GetClientHandleAsString(),
+            $"{grace.Ticks}", LockProgram.Starting(() => Subprocess.Find(program[0])), .. program[1..],
+        ];
+        var start = Subprocess.Prepare(command, variables);
+        start.StandardOutputHandle = output;
+        using var guard = LockProgram.Starting(() => Subprocess.Start(start, command[0]));
         reportEnd.Dispose();
         using var stopping = stop.Register(() => Send(orders, Order.Stop));
         using var closing = lost.Register(orders.Dispose);

@@ -5,18 +5,26 @@ namespace Kv.Ctl.Supervision;
 /// <summary>Runs the program of a task.</summary>
 internal static class TaskProgram
 {
+    /// <summary>Whether both output streams lead to the same file, pipe or socket. If only one of them passed
+    /// through the tap, their lines would arrive out of order. A terminal does not count, because programs
+    /// behave differently without one.</summary>
+    private static bool HasOneLog => OperatingSystem.IsLinux() && Console.IsOutputRedirected
+        && TargetOf(Descriptors.Output) is not (null or "/dev/null") and var target
+        && target == TargetOf(Descriptors.Error);
+
     public static async Task RunAsync(
         string[] program, string name, TaskTurn turn, CancellationToken ended)
     {
         LockProgram.Starting(() => Subprocess.Require(program[0]));
-        var isOneLog = OperatingSystem.IsLinux() && SharedOutput.IsOneLog;
+        using var output = HasOneLog ? Console.OpenStandardErrorHandle() : null;
         using var tap = ErrorTap.TryStart(turn.Output.Add);
-        using IDisposable? shared = OperatingSystem.IsLinux() && isOneLog ? new SharedOutput() : null;
         var code = await LockProgram.RunAsync(
-            program, turn.VariablesOf(name), turn.Claim, turn.Claim.Keeper!.Ended, ended);
+            program, turn.VariablesOf(name), turn.Claim, turn.Claim.Keeper!.Ended, ended, output);
         if (code != 0)
         {
             throw new CtlException((ExitCode)code, $"exit status {code}");
         }
     }
+
+    private static string? TargetOf(int descriptor) => new FileInfo($"/proc/self/fd/{descriptor}").LinkTarget;
 }
