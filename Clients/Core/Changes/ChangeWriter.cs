@@ -176,7 +176,7 @@ internal sealed partial class ChangeWriter(ClusterClient client, bool maySplit)
 
             var current = await new KeyReader(client, call)
                 .ReadKeysAsync(part.Differences.Select(one => one.Key)).ConfigureAwait(false);
-            part.RequireUnchanged(client, current);
+            RequireSameRevisions(client, part.StatesIn(current));
             if (part.Compared is null || refreshes == RefreshesMax)
             {
                 throw Conflict(client, [], null);

@@ -1,4 +1,3 @@
-using Kv.Client.Core.Calls;
 using Kv.Client.Core.Messages;
 using Kv.Client.Core.Text;
 
@@ -86,9 +85,9 @@ internal sealed record KeyChange(IReadOnlyList<Difference> Differences)
         return (new() { Compare = [.. conditions], Success = [.. operations] }, [.. counts]);
     }
 
-    /// <summary>Fails, and names the keys, if any key is no longer in its first state.</summary>
+    /// <summary>Pairs the first and the current state of each key that must keep its revision.</summary>
     /// <param name="current">The keys of the differences as they are now.</param>
-    public void RequireUnchanged(ClusterClient client, List<KeyValue> current)
+    public List<Difference> StatesIn(List<KeyValue> current)
     {
         var byKey = current.ToDictionary(row => KvText.Decode(row.Key));
         List<Difference> states = [];
@@ -102,7 +101,7 @@ internal sealed record KeyChange(IReadOnlyList<Difference> Differences)
             }
         }
 
-        ChangeWriter.RequireSameRevisions(client, states);
+        return states;
     }
 
     /// <summary>Returns at most this many differences. A deletion stays with the put before it, so that a

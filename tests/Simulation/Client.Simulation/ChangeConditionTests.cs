@@ -33,13 +33,14 @@ public sealed class ChangeConditionTests
             var rows = Rows(states, changed: -1);
             var compared = new ComparedKeys([KeyRanges.OfPrefix([1])], [], rows, Planned, IsCompared);
             var (txn, counts) = new KeyChange([]) { Compared = compared }.ToRequest(isForKv);
-            Assert.True(Hold(txn, counts, rows), $"unchanged: {string.Join(' ', states)}");
+            Assert.True(isForKv || counts.Length == 0);
+            Assert.True(Conditions.Hold(txn, counts, rows), $"unchanged: {string.Join(' ', states)}");
             for (var at = 0; at < Keys; at++)
             {
                 foreach (var next in new[] { State.Absent, State.Permanent, State.Expiring })
                 {
                     State[] after = [.. states[..at], next, .. states[(at + 1)..]];
-                    var holds = Hold(txn, counts, Rows(after, at));
+                    var holds = Conditions.Hold(txn, counts, Rows(after, at));
                     var text = $"{string.Join(' ', states)} to {string.Join(' ', after)}, written: {at}";
                     if (states[at] == State.Ignored || (states[at], next) is (State.Expiring, State.Expiring))
                     {
@@ -65,23 +66,4 @@ public sealed class ChangeConditionTests
             ModRevision = at == changed ? Planned + 1 : Planned,
         }),
     ];
-
-    /// <summary>As in etcd, a comparison of an empty range sees one key whose numbers are all 0.</summary>
-    private static bool Hold(TxnRequest txn, KeyCount[] counts, List<KeyValue> rows)
-    {
-        return counts.All(one => In(one.Key, one.RangeEnd).Count() == one.Count)
-            && txn.Compare.All(
-                one => In(one.Key, one.RangeEnd).DefaultIfEmpty(new()).All(row => Holds(one, row)));
-
-        IEnumerable<KeyValue> In(byte[] key, byte[]? end) =>
-            rows.Where(row => new RangeRequest { Key = key, RangeEnd = end }.Contains(row.Key));
-    }
-
-    private static bool Holds(Compare condition, KeyValue row) => (condition.Target, condition.Result) switch
-    {
-        (CompareTarget.Mod, CompareResult.Equal) => row.ModRevision == condition.ModRevision,
-        (CompareTarget.Mod, CompareResult.Less) => row.ModRevision < condition.ModRevision,
-        (CompareTarget.Lease, CompareResult.NotEqual) => row.Lease != condition.Lease,
-        _ => throw new ArgumentOutOfRangeException(nameof(condition)),
-    };
 }

@@ -102,6 +102,7 @@ internal sealed class Suites(IReadOnlyList<Part> chosen)
         ("long", Computing, Xunit("tests/Simulation/Client.Simulation", "-long", Of("long"))),
         ("long", Computing, Xunit("tests/Simulation/Node.Simulation", "-long", Of("long"))),
         ("long", Computing, Xunit("tests/Unit/Core.FSharp.Tests", "-long")),
+        ("extended", Computing, Xunit("tests/Unit/Access.Tests")),
         ("extended", Computing, Xunit("tests/Unit/Deployment.Tests")),
         ("extended", Computing, Xunit("tests/Unit/Fuzz")),
         ("extended", Computing, Xunit("tests/Unit/Damage")),

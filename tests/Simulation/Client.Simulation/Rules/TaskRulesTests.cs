@@ -6,7 +6,7 @@ namespace Kv.ClientSimulation;
 
 /// <summary>Applies the rules of tasks to a record in memory. Times are days and hours in January 2027, in
 /// UTC.</summary>
-public sealed class TaskRulesTests
+public sealed partial class TaskRulesTests
 {
     private const string Nightly = "0 1 * * *";
 
@@ -328,6 +328,19 @@ public sealed class TaskRulesTests
         Assert.Equal(
             Enumerable.Range(0, 51).Select(hour => Time("01 00:00").AddHours(hour)),
             Report("03 02:00").Runs.Select(run => run.Occurrence));
+    }
+
+    [Theory]
+    [InlineData("10 01:05", "Run", "10 Succeeded")]
+    [InlineData("10 01:06", "NotDue", "")]
+    public void A_new_task_has_not_missed_an_occurrence_whose_deadline_had_passed(
+        string first, string verdict, string runs)
+    {
+        _startWithin = TimeSpan.FromMinutes(5);
+
+        Assert.Equal(verdict, $"{Call(first).Verdict}");
+
+        Assert.Equal((true, runs), (Report("10 12:00").IsHealthy, Runs("10 12:00")));
     }
 
     [Fact]

@@ -1,7 +1,6 @@
 using Harness;
-using Kv.PowerShell.Access;
 
-namespace PSModule.Tests.Access;
+namespace Access.Tests;
 
 public sealed class AccessOrderTests
 {
@@ -17,7 +16,7 @@ public sealed class AccessOrderTests
             HashSet<string> allowed = [.. AccessOf(state), .. AccessOf(wanted)];
             foreach (var step in new AccessPlan(state, wanted, deletes: true).Steps)
             {
-                Apply(step, state);
+                Policies.Apply(step, state);
                 Assert.Subset(allowed, AccessOf(state));
             }
 
@@ -50,35 +49,4 @@ public sealed class AccessOrderTests
            where permission.Value.HasFlag(right)
            select $"{user.Key} may {right} {permission.Key}",
     ];
-
-    private static void Apply(AccessStep step, AccessPolicy state)
-    {
-        switch (step)
-        {
-            case { Range: { } range, Result: Rights.None }:
-                state.Roles[step.Role!].Remove(range);
-                break;
-            case { Range: { } range }:
-                state.Roles[step.Role!][range] = step.Result;
-                break;
-            case { User: null, Adds: true }:
-                state.Roles[step.Role!] = [];
-                break;
-            case { User: null }:
-                state.Roles.Remove(step.Role!);
-                break;
-            case { Role: null, Adds: true }:
-                state.SetUser(step.User, []);
-                break;
-            case { Role: null }:
-                state.Users.Remove(step.User);
-                break;
-            case { Adds: true }:
-                state.Users[step.User].Add(step.Role);
-                break;
-            default:
-                state.Users[step.User].Remove(step.Role);
-                break;
-        }
-    }
 }
