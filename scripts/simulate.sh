@@ -15,6 +15,7 @@
 #   scripts/simulate.sh --client --tasks [--seeds N] [--from S]  clients that share a scheduled task
 #   scripts/simulate.sh --exhaustive [--long] [--scenario NAME]  every schedule of small clusters (tests/Simulation/Core.Exhaustive)
 #   scripts/simulate.sh --mutations [--file NAME]                changes rules of the core, and reports which suite notices each
+#   scripts/simulate.sh --mutations --clients [--file NAME]      the same for the decisions of the clients
 set -euo pipefail
 cd "$(dirname "$0")/.."
 project=tests/Simulation/Node.Simulation
@@ -24,6 +25,12 @@ case ${1:-} in
   --exhaustive) project=tests/Simulation/Core.Exhaustive; shift ;;
   --mutations)
     project=tests/Simulation/Mutations
+    if [ "${2:-}" = --clients ]; then
+      for built in tests/Simulation/Client.Simulation tests/Unit/Access.Tests $project; do
+        log=$(dotnet build $built -c Release -v quiet --nologo) || { echo "$log" >&2; exit 1; }
+      done
+      exec dotnet $project/bin/Release/net11.0/Mutations.dll "${@:2}"
+    fi
     echo "building the core without optimizations, and its tests" >&2
     # Without the commit in the version, results stay valid until the code changes.
     log=$(dotnet build $project -c Release -v quiet --nologo --artifacts-path artifacts/mutations -p:EnableSourceControlManagerQueries=false \

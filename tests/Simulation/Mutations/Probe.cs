@@ -15,6 +15,9 @@ public static class Probe
     private static int _active = None;
     private static long _callsMax = long.MaxValue;
 
+    public static List<string> OrderOperators { get; } =
+        ["op_LessThan", "op_LessThanOrEqual", "op_GreaterThan", "op_GreaterThanOrEqual"];
+
     public static long Calls { get; private set; }
 
     /// <summary>The mutations that would have changed a result since <see cref="Reset"/>. No other one can make this run fail.</summary>
@@ -32,6 +35,14 @@ public static class Probe
     /// <summary>Returns 0, 1 or 2 for less, equal or greater. The mutation returns <paramref name="tie"/> instead of 1.</summary>
     public static int Compare(nint left, nint right, bool isUnsigned, int tie, int id) =>
         left == right ? (Flips(id) ? tie : 1) : (isUnsigned ? (nuint)left < (nuint)right : left < right) ? 0 : 2;
+
+    /// <summary>Compares times. The mutation treats equal ones the other way.</summary>
+    /// <param name="index">The position in <see cref="OrderOperators"/>.</param>
+    public static bool Order<T>(T left, T right, int index, int id)
+    {
+        var sign = Comparer<T>.Default.Compare(left, right);
+        return sign == 0 ? (index % 2 == 1) ^ Flips(id) : (sign < 0) == (index < 2);
+    }
 
     public static T Replace<T>(T value, T other, int id) =>
         !Equals(value, other) && Flips(id) ? other : value;

@@ -6,11 +6,12 @@ using Kv.Mutations;
 
 const string Usage = """
     usage: simulate.sh --mutations [OPTION]...
-      --file NAME   change only this file or folder of Core.FSharp, such as Reads.fs or Auth
+      --clients     change the clients' decisions instead of the core; must be the first option
+      --file NAME   change only this file or folder, such as Reads.fs, Auth or UndoRules.cs
       --updates     change only the state updates of reads and leases
       --sample N    run only this many mutations
       --seed S      selects the sample (default: 1)
-      --suite NAME  use only unit, host, cores, checker or nodes
+      --suite NAME  use only unit, host, cores, checker or nodes; for the clients, rules, tasks or access
       --seconds N   CPU time of each suite for each mutation (default: 2)
       --list        only list the mutations
     A run continues where the last one stopped.
@@ -25,7 +26,7 @@ if (args is [Worker.Flag])
 }
 
 Dictionary<string, string> flags = new() { ["--file"] = "", ["--sample"] = $"{int.MaxValue}", ["--seed"] = "1", ["--suite"] = "", ["--seconds"] = "2" };
-foreach (var pair in args.Where(word => word is not ("--list" or "--updates")).Chunk(2))
+foreach (var pair in args.Where(word => word is not ("--list" or "--updates" or "--clients")).Chunk(2))
 {
     if (pair.Length < 2 || !flags.ContainsKey(pair[0]))
     {
@@ -36,7 +37,9 @@ foreach (var pair in args.Where(word => word is not ("--list" or "--updates")).C
 }
 
 var (sample, seconds) = (Number("--sample"), Number("--seconds"));
-Suite[] suites = [.. Suite.All.Where(suite => flags["--suite"] is "" || flags["--suite"] == suite.Name)];
+var isForClients = args is ["--clients", ..];
+var known = isForClients ? Suite.OfClients : Suite.OfCore;
+var suites = Array.FindAll(known, suite => flags["--suite"] is "" || flags["--suite"] == suite.Name);
 if (sample < 1 || seconds < 1 || suites.Length == 0)
 {
     return Fail(Usage);
@@ -44,8 +47,9 @@ if (sample < 1 || seconds < 1 || suites.Length == 0)
 
 try
 {
+    Directory.CreateDirectory(Files.Root);
     using var onlyRun = File.Open($"{Files.Root}/lock", FileMode.Create, FileAccess.Write, FileShare.None);
-    var all = Rewriter.Write(Suite.All[0].Folder + "Kv.Core.dll", Files.Core);
+    var all = isForClients ? RewriteClients() : Rewriter.Write(known[0].Original, known[0].Mutated);
     var part = flags["--file"].Replace('\\', '/').Split("Core.FSharp/")[^1].Trim('/');
     // With a hash as the order, most of a sample stays the same when the code changes.
     var chosen = all.Where(one => part == "" || $"/{one.File}/".Contains($"/{part}/", StringComparison.OrdinalIgnoreCase))
@@ -53,7 +57,7 @@ try
         .OrderBy(one => BitConverter.ToInt64(SHA256.HashData(Encoding.UTF8.GetBytes(flags["--seed"] + one.Name)))).Take(sample).OrderBy(one => one.Id).ToList();
     if (chosen.Count == 0)
     {
-        return Fail($"no file in Raft, Rules or Auth matches {part} and has a mutation");
+        return Fail($"no file with a mutation matches {part}");
     }
 
     if (args.Contains("--list"))
@@ -62,7 +66,9 @@ try
         return 0;
     }
 
-    var explained = File.ReadLines(Files.Survivors).Select(line => line.Split(" # ")).Where(line => line is [_, { Length: > 0 }]).Select(line => line[0].Trim()).ToHashSet();
+    // Only the core must explain its survivors.
+    var explained = (isForClients ? [] : File.ReadLines(Files.Survivors)).Select(line => line.Split(" # "))
+        .Where(line => line is [_, { Length: > 0 }]).Select(line => line[0].Trim()).ToHashSet();
     Console.WriteLine($"{chosen.Count} of {all.Count} mutations. After a change, each suite first runs without them, which takes minutes.");
     var verdicts = Judge(chosen, explained);
     explained.Except(all.Select(one => one.Name)).ToList().ForEach(name => Console.WriteLine($"{Files.Survivors} has an outdated line: {name}"));
@@ -70,11 +76,19 @@ try
     explained.Intersect(noticed).ToList().ForEach(name => Console.WriteLine($"{Files.Survivors} lists a mutation that was noticed: {name}"));
     var counts = suites.Select(suite => suite.Name).Concat([Explained, Unexplained]).Select(name => $"{name} {verdicts.Count(name.Equals)}");
     Console.WriteLine($"{noticed.Count} of {chosen.Count} noticed ({(double)noticed.Count / chosen.Count:P1}): {string.Join(", ", counts)}");
-    return verdicts.Contains(Unexplained) ? 1 : 0;
+    return verdicts.Contains(Unexplained) && !isForClients ? 1 : 0;
 }
 catch (Exception problem) when ((problem.InnerException ?? problem) is InvalidDataException or IOException)
 {
     return Fail(problem.GetBaseException().Message);
+}
+
+List<Mutation> RewriteClients()
+{
+    List<Mutation> mutations = [];
+    ClientRewriter.Write(known[0].Original, known[0].Mutated, "Clients/", mutations);
+    ClientRewriter.Write(known[^1].Original, known[^1].Mutated, "PSModule/", mutations);
+    return mutations;
 }
 
 string[] Judge(List<Mutation> mutations, HashSet<string> explained)

@@ -40,14 +40,16 @@ internal sealed partial class Rewriter(ModuleDefinition module)
         return rewriter._mutations;
     }
 
-    private static bool IsBranch(Instruction one) => one.OpCode.FlowControl == FlowControl.Cond_Branch && one.OpCode != OpCodes.Switch;
+    public static bool IsBranch(Instruction one) =>
+        one.OpCode.FlowControl == FlowControl.Cond_Branch && one.OpCode != OpCodes.Switch;
 
-    private static bool IsComparison(Instruction one) => one.OpCode.Code is Code.Ceq or Code.Clt or Code.Clt_Un or Code.Cgt or Code.Cgt_Un;
+    public static bool IsComparison(Instruction one) =>
+        one.OpCode.Code is Code.Ceq or Code.Clt or Code.Clt_Un or Code.Cgt or Code.Cgt_Un;
 
-    private static bool IsOrder(Instruction one) =>
+    public static bool IsOrder(Instruction one) =>
         (IsBranch(one) || IsComparison(one)) && one.OpCode.Name[1..3] is "lt" or "le" or "gt" or "ge" && one.Previous.OpCode != OpCodes.Ldnull;
 
-    private static bool IsBoolean(Instruction one) => one.Operand switch
+    public static bool IsBoolean(Instruction one) => one.Operand switch
     {
         MethodReference called => called.ReturnType,
         FieldReference field when one.OpCode == OpCodes.Ldfld => field.FieldType,
@@ -56,12 +58,29 @@ internal sealed partial class Rewriter(ModuleDefinition module)
         _ => null,
     } is { MetadataType: MetadataType.Boolean };
 
-    private static string TextOf(SequencePoint point, string[] source)
+    public static string TextOf(SequencePoint point, string[] source)
     {
         var lines = source[(point.StartLine - 1)..point.EndLine];
         lines[^1] = lines[^1][..(point.EndColumn - 1)];
         lines[0] = lines[0][(point.StartColumn - 1)..];
         return string.Join(' ', lines.Select(line => line.Trim()));
+    }
+
+    /// <summary>Returns the instructions that replace the operands of a comparison by the result of
+    /// <see cref="Probe.Compare"/> and 1.</summary>
+    public static List<Instruction> Boundary(
+        MethodDefinition method, OpCode comparison, Instruction id, MethodReference compare)
+    {
+        var right = new VariableDefinition(method.Module.TypeSystem.IntPtr);
+        method.Body.Variables.Add(right);
+        var isUnsigned = comparison.Name.EndsWith(".un", StringComparison.Ordinal);
+        return
+        [
+            Create(OpCodes.Conv_I), Create(OpCodes.Stloc, right), Create(OpCodes.Conv_I),
+            Create(OpCodes.Ldloc, right), Create(OpCodes.Ldc_I4, isUnsigned ? 1 : 0),
+            Create(OpCodes.Ldc_I4, comparison.Name[1..3] is "lt" or "ge" ? 0 : 2),
+            id, Create(OpCodes.Call, compare), Create(OpCodes.Ldc_I4, 1),
+        ];
     }
 
     [GeneratedRegex(@"Core\.FSharp/((Raft|Rules|Auth)/.*)")]
@@ -120,14 +139,7 @@ internal sealed partial class Rewriter(ModuleDefinition module)
             var (code, operand) = (one.OpCode, one.Operand);
             if (IsOrder(one) && HasBoundary().IsMatch(text))
             {
-                var right = new VariableDefinition(module.TypeSystem.IntPtr);
-                method.Body.Variables.Add(right);
-                before =
-                [
-                    Create(OpCodes.Conv_I), Create(OpCodes.Stloc, right), Create(OpCodes.Conv_I), Create(OpCodes.Ldloc, right),
-                    Number(code.Name.EndsWith(".un", StringComparison.Ordinal) ? 1 : 0), Number(code.Name[1..3] is "lt" or "ge" ? 0 : 2),
-                    Add("boundary"), Create(OpCodes.Call, _compare), Number(1),
-                ];
+                before = Boundary(method, code, Add("boundary"), _compare);
             }
 
             if (IsBranch(one))

@@ -9,8 +9,8 @@ namespace Kv.Mutations;
 /// <param name="Seeds">The command lines of a simulator, each of which is one test. Without any, xunit finds the tests.</param>
 internal sealed record Suite(string Name, string Project, params string[] Seeds)
 {
-    /// <summary>The order in which they get to notice a mutation.</summary>
-    public static readonly Suite[] All =
+    /// <summary>In the order in which they get to notice a mutation.</summary>
+    public static readonly Suite[] OfCore =
     [
         new("unit", "Core.FSharp.Tests"),
         new("host", "Node.CSharp.Tests") { Filter = @"\.(DamagedRecording|ForcedCluster|LeaseClock|MembershipRules|PromotionGuard|RefusedChanges|ReplayCommand|StepWords)Tests\." },
@@ -19,12 +19,42 @@ internal sealed record Suite(string Name, string Project, params string[] Seeds)
         new("nodes", "Node.Simulation", [.. Runs("", 40), .. Runs(" --join", 12), .. Runs(" --etcd", 6)]),
     ];
 
+    /// <summary>These use the ordinary build, because the C# compiler leaves each condition in its
+    /// method.</summary>
+    public static readonly Suite[] OfClients =
+    [
+        new("rules", "Client.Simulation")
+        {
+            Subject = "Kv.Client.dll",
+            Group = "Simulation",
+            Filter = @"(Rules|Condition|Schedule)Tests\.",
+        },
+        new("tasks", "Client.Simulation", [.. Runs(" --tasks", 60)])
+        {
+            Subject = "Kv.Client.dll",
+            Group = "Simulation",
+        },
+        new("access", "Access.Tests") { Subject = "Kv.dll", Group = "Unit" },
+    ];
+
     private Dictionary<string, Func<string?>>? _tests;
+
+    /// <summary>The assembly with the mutations.</summary>
+    public string Subject { get; init; } = "Kv.Core.dll";
+
+    /// <summary>The folder of the project below tests, if the suite uses the ordinary build.</summary>
+    public string? Group { get; init; }
+
+    public string Original => Folder + Subject;
+
+    public string Mutated => Files.FullPath($"{Files.Root}/{Subject}");
 
     /// <summary>Selects tests by name.</summary>
     public string Filter { get; init; } = "";
 
-    public string Folder => Path.GetFullPath($"{Files.Root}/bin/{Project}/release/");
+    public string Folder => Files.FullPath(Group is null
+        ? $"{Files.Root}/bin/{Project}/release/"
+        : $"tests/{Group}/{Project}/bin/Release/net11.0/");
 
     public string Program => $"{Folder}{Project}.dll";
 
@@ -60,6 +90,7 @@ internal sealed record Suite(string Name, string Project, params string[] Seeds)
             AppContext.SetData(name, value!.ToString());
         }
 
+        AssemblyLoadContext.Default.LoadFromAssemblyPath(Mutated);
         AssemblyLoadContext.Default.Resolving += (context, name) => File.Exists($"{Folder}{name.Name}.dll") ? context.LoadFromAssemblyPath($"{Folder}{name.Name}.dll") : null;
         var assembly = AssemblyLoadContext.Default.LoadFromAssemblyPath(Program);
         if (Seeds.Length > 0)

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Runtime.Loader;
 using System.Text.Json;
 
 namespace Kv.Mutations;
@@ -22,11 +21,10 @@ internal sealed class Worker : IDisposable
     {
         var replies = Console.Out;
         Console.SetOut(TextWriter.Null);
-        AssemblyLoadContext.Default.LoadFromAssemblyPath(Path.GetFullPath(Files.Core));
         while (Console.ReadLine() is { } line)
         {
             var request = JsonSerializer.Deserialize<Request>(line)!;
-            var tests = Suite.All.Single(suite => suite.Name == request.Suite).Tests;
+            var tests = Suite.OfCore.Concat(Suite.OfClients).Single(one => one.Name == request.Suite).Tests;
             replies.WriteLine(JsonSerializer.Serialize(tests.Keys.Where(name => name == (request.Test ?? name)).Select(name =>
             {
                 Probe.Reset(request.Mutation, request.CallsMax);
