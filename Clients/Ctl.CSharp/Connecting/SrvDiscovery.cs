@@ -24,7 +24,7 @@ internal static class SrvDiscovery
             names.Add(name);
         }
 
-        var reason = problems.Count > 0 ? $" ({problems[0]})" : "";
+        var reason = problems.Count > 0 ? $" ({string.Join("; ", problems)})" : "";
         throw new CtlException(ExitCode.Error, $"no SRV records for {string.Join(" or ", names)}{reason}");
     }
 }

@@ -77,7 +77,7 @@ internal sealed class SrvDiscovery(NodeOptions options)
             var addresses = answer.Records.Select(record => record.Address).ToArray();
             return addresses.Length > 0 ? addresses : await Dns.GetHostAddressesAsync(host, token);
         }
-        catch (Exception problem) when (problem is SocketException or ArgumentException)
+        catch (Exception problem) when (problem is not OperationCanceledException)
         {
             return [];
         }

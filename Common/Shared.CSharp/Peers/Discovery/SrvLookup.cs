@@ -37,9 +37,12 @@ internal static class SrvLookup
             var byTarget = answer.Records.OrderBy(record => record.Target, StringComparer.Ordinal);
             return [.. byTarget.ThenBy(record => record.Port)];
         }
-        catch (Exception problem) when (problem is SocketException or ArgumentException)
+        catch (Exception problem) when (problem is not OperationCanceledException)
         {
-            problems.Add($"{name}: {problem.Message.ReplaceLineEndings(" ")}");
+            var cause = problem is SocketException or TimeoutException
+                ? "no name server of this machine answers on port 53, which needs both UDP and TCP: "
+                : "";
+            problems.Add($"{name}: {cause}{problem.Message.ReplaceLineEndings(" ")}");
             return [];
         }
     }

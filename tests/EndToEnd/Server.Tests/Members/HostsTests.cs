@@ -128,6 +128,28 @@ public sealed class HostsTests : IDisposable
     }
 
     [Fact]
+    public async Task A_name_without_an_answer_gives_way_to_the_search_domains()
+    {
+        using var hosts = await TestHosts.MakeAsync(1);
+        try
+        {
+            var url = $"http://{TestHosts.AddressOf(0)}:2380";
+            await StartAsync(ServerProcess.Start(Tools.Python,
+            [
+                Path.Combine(Tools.Scripts, "../tests/EndToEnd/Server.Tests/Members/dns.py"),
+                TestHosts.BridgeAddress, "_etcd-server._tcp.kv=silent",
+                "_etcd-server._tcp.kv.test=h0.kv.test:2380", $"h0.kv.test={TestHosts.AddressOf(0)}",
+            ]));
+
+            await Member(hosts, 0, url, ["--discovery-srv", "kv"]).WhenReadyAsync();
+        }
+        finally
+        {
+            StopAll();
+        }
+    }
+
+    [Fact]
     public async Task Members_are_found_in_dns_without_a_network()
     {
         using var hosts = await TestHosts.MakeAsync(1);

@@ -1,5 +1,5 @@
 # A DNS server for tests. It answers A and SRV queries from its arguments and has no other records.
-#   dns.py ADDRESS NAME=IPV4... NAME=TARGET:PORT...
+#   dns.py ADDRESS NAME=IPV4... NAME=TARGET:PORT... NAME=silent...
 import socket
 import struct
 import sys
@@ -15,10 +15,12 @@ def record(kind, data):
     return b"\xc0\x0c" + struct.pack(">HHIH", kind, 1, 60, len(data)) + data
 
 
-records = {}
+records, silent = {}, set()
 for argument in sys.argv[2:]:
     name, _, value = argument.partition("=")
-    if ":" in value:
+    if value == "silent":
+        silent.add(name)
+    elif ":" in value:
         target, _, port = value.partition(":")
         data = struct.pack(">HHH", 0, 0, int(port)) + labels(target)
         records.setdefault((name, SRV), []).append(record(SRV, data))
@@ -35,6 +37,8 @@ while True:
     while question[at]:
         name.append(question[at + 1:at + 1 + question[at]].decode().lower())
         at += 1 + question[at]
+    if ".".join(name) in silent:
+        continue
     kind = struct.unpack(">H", question[end:end + 2])[0]
     known = any(key[0] == ".".join(name) for key in records)
     answers = records.get((".".join(name), kind), [])
