@@ -37,8 +37,8 @@ Describe 'The installer on Windows' -Tag Extended, Unix {
         { & $install -From $from -Join a } | Should -Throw '*needs both*'
         & $install -From $from -Config $plan.ConfigurationPath -Join a, b -NoStart
         Get-Content "$env:ProgramData/kvnode/kvnode.yaml" | Should -Be @(
-            '# Cluster: windows', 'host: a', 'cluster-key-file: kv.key', 'audit-log: auto'
-            'audit-log-max-size: 32', 'audit-log-max-backups: 7', 'join: a,b', 'data-dir: data')
+            '# Cluster: windows', 'host: a', 'audit-log: auto', 'audit-log-max-size: 32', 'audit-log-max-backups: 7'
+            'join: a,b', 'cluster-key-file: kv.key', 'data-dir: data')
         'kv.key', 'ca.crt' | ForEach-Object { Get-Content "$env:ProgramData/kvnode/$_" | Should -Be (Get-Content "$TestDrive/plan/$_") }
         & $install -Uninstall
         Remove-Item "$env:ProgramData/kvnode" -Recurse

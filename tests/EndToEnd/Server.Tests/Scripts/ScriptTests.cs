@@ -131,8 +131,8 @@ public sealed class ScriptTests
         grep -x 'data-dir: /var/lib/kvnode/data' /etc/kvnode/kvnode.yaml
         printf 'join:\n- a\n- b\n# A fast disk\ndata-dir: /var/lib/kv' >/etc/kvnode/kvnode.yaml
         for _ in 1 2; do scripts/install-service.sh --no-start --join '[::1],c' --host c --cluster-key-file /etc/kvnode/kv.key; done
-        printf '%s\n' '# A fast disk' 'data-dir: /var/lib/kv' 'cluster-key-file: /etc/kvnode/kv.key' \
-          'host: c' 'join: "[::1],c"' | diff - /etc/kvnode/kvnode.yaml
+        printf '%s\n' '# A fast disk' 'data-dir: /var/lib/kv' 'host: c' 'join: "[::1],c"' \
+          'cluster-key-file: /etc/kvnode/kv.key' | diff - /etc/kvnode/kvnode.yaml
         """);
 
     [Fact]
