@@ -1,3 +1,4 @@
+using Kv.Client.Core;
 using Kv.PlantedBugs;
 
 namespace Kv.ClientSimulation;
