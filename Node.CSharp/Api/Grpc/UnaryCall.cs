@@ -52,8 +52,9 @@ internal sealed class UnaryCall(
         }
         catch (RpcException refused)
         {
-            Cancel();
+            // In the other order, the cancelled admission could end the call with its own error.
             Fail(refused);
+            Cancel();
         }
     }
 

@@ -127,6 +127,26 @@ public sealed class UploadBudgetTests
         Assert.False(client.Received(13).IsOver);
     }
 
+    /// <summary>The refusal also cancels the wait for memory, which continues on another thread.</summary>
+    [Fact]
+    public async Task A_refused_upload_gets_the_reason_and_not_a_cancellation()
+    {
+        using var other = await AdmitAsync(Sender.User);
+        for (var round = 0; round < 300; round++)
+        {
+            await using var client = await StartAsync(earlyBytes: 0);
+            for (var id = 1; id <= 19; id += 2)
+            {
+                await client.SendAsync(Headers(id, CallBlock), Data(id, Start));
+                if (id > 7)
+                {
+                    var reply = await client.ReplyAsync(id);
+                    Assert.Contains("too many requests", string.Join(' ', reply.Headers));
+                }
+            }
+        }
+    }
+
     [Fact]
     public async Task A_compressed_request_waits_if_its_content_is_large()
     {
