@@ -19,9 +19,9 @@ public sealed class UploadBudgetTests
     private static readonly byte[] Start = Message(new byte[Large])[..Small];
 
     private readonly ManualClock _clock = new();
-    private readonly RequestIntake _intake;
+    private RequestIntake _intake;
 
-    public UploadBudgetTests() => _intake = TestIntake.Of(Large, memoryBytes: 6 * 4 * Large, _clock);
+    public UploadBudgetTests() => _intake = NewIntake();
 
     [Fact]
     public async Task A_stalled_upload_ends_only_once_another_request_waits_for_its_memory()
@@ -131,9 +131,11 @@ public sealed class UploadBudgetTests
     [Fact]
     public async Task A_refused_upload_gets_the_reason_and_not_a_cancellation()
     {
-        using var other = await AdmitAsync(Sender.User);
         for (var round = 0; round < 300; round++)
         {
+            // The cancelled waits of earlier rounds may still be queued, and would fill a shared queue.
+            _intake = NewIntake();
+            using var other = await AdmitAsync(Sender.User);
             await using var client = await StartAsync(earlyBytes: 0);
             for (var id = 1; id <= 19; id += 2)
             {
@@ -178,6 +180,8 @@ public sealed class UploadBudgetTests
 
         return Of(FrameType.Data, FrameFlags.EndStream, stream, [1, .. Message(content.ToArray())[1..]]);
     }
+
+    private RequestIntake NewIntake() => TestIntake.Of(Large, memoryBytes: 6 * 4 * Large, _clock);
 
     private Task<Upload> AdmitAsync(Sender sender) =>
         _intake.Budget.AdmitAsync(sender, Large, default).AsTask();
