@@ -13,6 +13,10 @@ build() { # project; sets program
   program=$root/tests/Benchmarks/$1/bin/Release/net11.0/$1.dll
 }
 
+precompile() { # module
+  dotnet build "$root/scripts/dev/Precompile.proj" -p:Module="$1" -v quiet --nologo -clp:NoSummary >&2
+}
+
 # Measures the module as users have it: precompiled, and in the official build of PowerShell. The .NET tool is not precompiled.
 measure_module() { # script, arguments...
   "$root/scripts/build.sh" >&2
@@ -21,7 +25,7 @@ measure_module() { # script, arguments...
   trap 'rm -rf "$folder"' EXIT
   cp -r "$root/artifacts/Kv" "$folder"
   ln -s "$root/artifacts/kvnode" "$folder"
-  dotnet build "$root/scripts/dev/Precompile.proj" -p:Module="$folder/Kv" -v quiet --nologo -clp:NoSummary >&2
+  precompile "$folder/Kv"
   KV_CLUSTER_HOME=$folder/home POWERSHELL_TELEMETRY_OPTOUT=1 POWERSHELL_UPDATECHECK=Off "$root/artifacts/pwsh/bin/pwsh" -NoProfile \
     -File "$root/tests/Benchmarks/Module/$1" -Module "$folder/Kv/Kv.psd1" -Folder "$folder" "${@:2}"
 }
@@ -34,7 +38,11 @@ case "${1:-}" in
     ;;
   step)
     "$root/scripts/dev/install.sh" previous >&2
-    measure_module step.ps1 -Previous "$root"/artifacts/previous/0.8.0/Kv/Kv.psd1 "${@:2}"
+    # A release ships precompiled, like the module that it is compared with.
+    previous=$root/artifacts/previous/0.8.0-precompiled
+    mkdir -p "$previous" && cp -r "$root/artifacts/previous/0.8.0/Kv" "$previous"
+    precompile "$previous/Kv"
+    measure_module step.ps1 -Previous "$previous/Kv/Kv.psd1" "${@:2}"
     ;;
   keys)
     build Client.Bench

@@ -133,8 +133,8 @@ function Invoke-Node([string] $Line) {
     Invoke-Tool $launcher $(if ($launcher -like '*kvnode.exe') { $Line } else { "`"$(Join-Path $folder 'kvnode.dll')`" $Line" })
 }
 
-function Get-PathSetting([string] $Key, [string] $File = $settings) {
-    $pattern = '(?m)^{0}: *["'']?(.*?)["'']?( +#.*)?\s*$' -f $Key
+function Get-DataSetting([string] $File) {
+    $pattern = '(?m)^data-dir: *["'']?(.*?)["'']?( +#.*)?\s*$'
     if ([System.IO.File]::ReadAllText($File) -match $pattern) { $Matches[1] }
 }
 
@@ -177,7 +177,7 @@ if ($isEdited) {
         if (Test-Path -LiteralPath $base) { [System.IO.File]::WriteAllBytes($temporary, [System.IO.File]::ReadAllBytes($base)) }
         else { [System.IO.File]::WriteAllText($temporary, '# Every flag in kvnode --help is a valid key here.') }
         # An existing member may have its data in the default folder. With data in System32, kvnode refuses to start.
-        $hasData = (Get-PathSetting data-dir $temporary) -or (Test-Path "$data/*.kv", "$env:SystemRoot/System32/*.kv" | Where-Object { $_ })
+        $hasData = (Get-DataSetting $temporary) -or (Test-Path "$data/*.kv", "$env:SystemRoot/System32/*.kv" | Where-Object { $_ })
         $changes = @(
             if ($HostName) { "host=$HostName" }
             if ($Join) { "join=$($Join -join ',')" }
@@ -283,7 +283,7 @@ $output = & sc.exe sidtype $Name unrestricted
 if ($LASTEXITCODE -ne 0) { Write-Warning "$Name can read its folders only as NT SERVICE\${Name}: sc.exe sidtype failed. $output" }
 # The account exists only once the service does.
 Invoke-Tool icacls.exe "`"$data`" /grant `"NT SERVICE\${Name}:(OI)(CI)M`""
-$directory = Get-PathSetting data-dir
+$directory = Get-DataSetting $settings
 if ($directory -match '^([A-Za-z]:[\\/]|[\\/][^\\/])') {
     # A path without a drive is on that of the configuration.
     if ($directory[1] -ne ':') { $directory = [System.IO.Path]::GetPathRoot($data) + $directory.Substring(1) }

@@ -73,7 +73,7 @@ case $join$host in
   *[!][A-Za-z0-9._:,-]*) fail "--join and --host take host names or addresses, separated by commas" ;;
 esac
 run_kvnode() { ${dotnet:+"$dotnet"} "$from/kvnode${dotnet:+.dll}" "$@"; }
-path_setting() { sed -nE "s/[[:space:]]+(#.*)?\$//; s/^$1: *[\"']?([^\"']*).*/\1/p" "$2" | tail -n 1; }
+path_setting() { sed -nE "s/[[:space:]]+(#.*)?\$//; s/^$1: *[\"']?([^\"']*).*/\1/p" "$root$settings" | tail -n 1; }
 scratch=$(mktemp -d)
 trap 'rm -rf "$scratch"' EXIT
 # The settings are edited first, so that an invalid file stops the script before it has changed anything.
@@ -164,9 +164,9 @@ fi
 
 install -m 0644 "$template" "$root$unit"
 
-data=$(path_setting data-dir "$root$settings")
+data=$(path_setting data-dir)
 rm -f "$root$data_access"
-for path in "$data" "$(path_setting wal-dir "$root$settings")"; do
+for path in "$data" "$(path_setting wal-dir)"; do
   if [[ $path == /?* && $path != "$state/data" ]]; then
     install -d "$root$unit.d"
     printf '[Unit]\nRequiresMountsFor="%s"\n' "${path//%/%%}" >>"$root$data_access"

@@ -135,7 +135,7 @@ internal sealed class ChangePlanner(ClusterClient client, Call call, long revisi
             var finding = ChangeList.FindWriteAsync(client, range, plan.Revision, IsAdded, call);
             if (await finding.ConfigureAwait(false) is { } written)
             {
-                throw ChangeWriter.Conflict(client, [written], null);
+                throw client.Fail(PlanRefusal.Changed([written], null).Failure);
             }
         }
 

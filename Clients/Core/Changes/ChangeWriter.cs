@@ -18,8 +18,6 @@ internal sealed partial class ChangeWriter(ClusterClient client, bool maySplit)
     /// <summary>How often ignored keys may make the conditions of a change fail.</summary>
     private const int RefreshesMax = 20;
 
-    private const int NamedMax = 10;
-
     /// <summary>After this many accepted parts, the next is twice as large. Otherwise a few large values
     /// would split all later keys into tiny revisions.</summary>
     private const int PartsUntilGrowth = 4;
@@ -46,31 +44,12 @@ internal sealed partial class ChangeWriter(ClusterClient client, bool maySplit)
         ? null
         : $"The change is incomplete: {Written} of {Total} keys were written, up to revision {Revision}.";
 
-    /// <summary>Returns the error for keys that another client has changed.</summary>
-    /// <param name="current">The first of these keys as it is now, if it exists.</param>
-    public static Exception Conflict(ClusterClient client, IReadOnlyList<byte[]> keys, KeyValue? current) =>
-        client.Conflict(DescribeConflict(keys), current);
-
-    public static string DescribeConflict(IReadOnlyList<byte[]> keys)
-    {
-        var names = string.Join(", ", keys.Take(NamedMax).Select(key => $"'{KvText.Decode(key)}'"));
-        var rest = keys.Count > NamedMax ? $" and {keys.Count - NamedMax} more" : "";
-        var subject = keys.Count switch
-        {
-            0 => "Other keys with the prefix have",
-            1 => $"The key {names} has",
-            _ => $"The keys {names}{rest} have",
-        };
-        return $"{subject} changed in the meantime.";
-    }
-
     /// <summary>Fails, and names the keys, unless each key has the same revision in both states.</summary>
     public static void RequireSameRevisions(ClusterClient client, IEnumerable<Difference> states)
     {
-        var changed = states.Where(one => one.ChangesRevision).ToList();
-        if (changed.Count > 0)
+        if (PlanRules.FindConflict(states) is { } conflict)
         {
-            throw Conflict(client, changed.ConvertAll(one => one.Key), changed[0].After);
+            throw client.Fail(conflict.Failure);
         }
     }
 
@@ -179,7 +158,7 @@ internal sealed partial class ChangeWriter(ClusterClient client, bool maySplit)
             RequireSameRevisions(client, part.StatesIn(current));
             if (part.Compared is null || refreshes == RefreshesMax)
             {
-                throw Conflict(client, [], null);
+                throw client.Fail(PlanRefusal.Changed([], null).Failure);
             }
 
             var refreshed = await part.Compared.RefreshAsync(client, call).ConfigureAwait(false);

@@ -10,11 +10,28 @@ namespace Kv.Client.Core.Changes;
 internal sealed class PlanRefusal(FailureKind kind, RpcCode code, string message, object? subject = null)
     : Exception(message)
 {
+    private const int NamedMax = 10;
+
     public Failure Failure { get; } = new(kind, code, message) { Request = subject };
 
     /// <param name="current">The first key that has changed, if it exists.</param>
     public static PlanRefusal Conflict(string message, KeyValue? current) =>
         new(FailureKind.Conflict, RpcCode.FailedPrecondition, message, current);
+
+    /// <summary>Returns the error for keys that another client has changed.</summary>
+    /// <param name="current">The first of these keys as it is now, if it exists.</param>
+    public static PlanRefusal Changed(IReadOnlyList<byte[]> keys, KeyValue? current)
+    {
+        var names = string.Join(", ", keys.Take(NamedMax).Select(key => $"'{KvText.Decode(key)}'"));
+        var rest = keys.Count > NamedMax ? $" and {keys.Count - NamedMax} more" : "";
+        var subject = keys.Count switch
+        {
+            0 => "Other keys with the prefix have",
+            1 => $"The key {names} has",
+            _ => $"The keys {names}{rest} have",
+        };
+        return Conflict($"{subject} changed in the meantime.", current);
+    }
 }
 
 /// <summary>The rules that several kinds of plans share.</summary>
@@ -23,6 +40,14 @@ internal static class PlanRules
     public static string NameOf(KeyValue row) => KvText.Decode(row.Key);
 
     public static bool IsSecret(KeyValue? row) => SecretValues.IsReference(row?.Value);
+
+    /// <summary>Returns null if each key has the same revision in both states.</summary>
+    public static PlanRefusal? FindConflict(IEnumerable<Difference> states)
+    {
+        var changed = states.Where(one => one.ChangesRevision).ToList();
+        var keys = changed.ConvertAll(one => one.Key);
+        return keys.Count == 0 ? null : PlanRefusal.Changed(keys, changed[0].After);
+    }
 
     /// <summary>The cluster would also refuse the plain value, but only after a review or a plan has shown
     /// it.</summary>

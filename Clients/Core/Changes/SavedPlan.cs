@@ -104,10 +104,9 @@ internal sealed class SavedPlan
             return new([]);
         }
 
-        if (changed.Count > 0)
+        if (PlanRules.FindConflict(changed) is { } conflict)
         {
-            var message = ChangeWriter.DescribeConflict(changed.ConvertAll(one => one.Key));
-            throw PlanRefusal.Conflict(message, changed[0].After);
+            throw conflict;
         }
 
         if (!HashOf(compared.Included.Select(row => row.Value)).SequenceEqual(ValuesHash))

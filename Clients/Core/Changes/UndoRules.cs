@@ -85,7 +85,7 @@ internal static class UndoRules
         if (changed.Count > 0)
         {
             current.TryGetValue(KvText.Decode(changed[0]), out var first);
-            throw PlanRefusal.Conflict(ChangeWriter.DescribeConflict(changed), first);
+            throw PlanRefusal.Changed(changed, first);
         }
     }
 
@@ -103,7 +103,7 @@ internal static class UndoRules
                 // Another client has written this key between two writes of the command.
                 if (known.Before?.ModRevision != one.PrevKv?.ModRevision)
                 {
-                    throw PlanRefusal.Conflict(ChangeWriter.DescribeConflict([one.Kv.Key]), null);
+                    throw PlanRefusal.Changed([one.Kv.Key], null);
                 }
 
                 earlier = known.After;

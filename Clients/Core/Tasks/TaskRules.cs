@@ -86,7 +86,7 @@ internal static class TaskRules
             return (wanted, $"The task '{task.Name}' cannot run again yet. {DescribeHolder(task)}");
         }
 
-        return TaskChanges.Request(record, wanted).Requests.Length > TaskChanges.RunsKept
+        return record.Requests.Count(request => request != wanted) >= TaskChanges.RunsKept
             ? (wanted, $"The task '{task.Name}' already has {TaskChanges.RunsKept} requests to run again.")
             : (wanted, null);
     }

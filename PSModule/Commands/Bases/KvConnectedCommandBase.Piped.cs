@@ -43,8 +43,13 @@ public abstract partial class KvConnectedCommandBase
     /// revision.</summary>
     private protected KeyRange ExpandPiped(KeyRange range, long revision = 0, bool isSerializable = false)
     {
+        if (!range.IsSingle)
+        {
+            return range;
+        }
+
         var name = KvText.Decode(range.Start);
-        return range.IsSingle && IsPipedPattern(name, Exists) ? KeyRange.Pattern(name) : range;
+        return IsPipedPattern(name, Exists) ? KeyRange.Pattern(name) : range;
 
         bool Exists()
         {

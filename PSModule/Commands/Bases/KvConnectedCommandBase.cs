@@ -92,6 +92,13 @@ public abstract partial class KvConnectedCommandBase : KvCommandBase
             return;
         }
 
+        if (origins.Count == 1 && origins[0] == _default && _default.IsOpen)
+        {
+            // The usual case runs for each item of a pipeline, and needs no choice.
+            Use(_default);
+            return;
+        }
+
         var choice = new OriginChoice(_default, Session.Connections());
         Use(EndOnFailure(origins[0], () => choice.For(origins, KvClusterItem.IsDefinite(objects))));
     }

@@ -3,6 +3,7 @@ using System.Management.Automation;
 using System.Net;
 using System.Security;
 using Kv.PowerShell.Errors;
+using Kv.PowerShell.Local;
 
 namespace Kv.PowerShell.Commands;
 
@@ -92,8 +93,7 @@ internal sealed record LoginChoice(
             : isCertificateLogin ? new(Credential: null)
             : new(given.Credential ?? given.RootCredential ?? PasswordOf(environment));
 
-        string? Variable(string name) =>
-            environment(name) is { } value && !string.IsNullOrWhiteSpace(value) ? value : null;
+        string? Variable(string name) => Variables.ValueOf(name, environment);
     }
 
     public static KvConnectionException Conflict(string message) =>

@@ -66,7 +66,5 @@ internal sealed class TlsChoice(
     }
 
     private static string? Variable(string name) =>
-        Environment.GetEnvironmentVariable(name) is var value && !string.IsNullOrWhiteSpace(value)
-            ? value
-            : null;
+        Variables.ValueOf(name, Environment.GetEnvironmentVariable);
 }

@@ -77,8 +77,7 @@ internal sealed class ClusterResolver(Func<string, string?> environment, Func<st
 
     public ClusterTarget Hosts(IReadOnlyList<string> endpoints) => new(endpoints, Variable("ETCDCTL_CACERT"));
 
-    private string? Variable(string name) =>
-        environment(name) is { } value && !string.IsNullOrWhiteSpace(value) ? value : null;
+    private string? Variable(string name) => Variables.ValueOf(name, environment);
 
     private ClusterTarget? Known(string text)
     {

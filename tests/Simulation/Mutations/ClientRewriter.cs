@@ -118,9 +118,8 @@ internal sealed partial class ClientRewriter(ModuleDefinition module, List<Mutat
 
         if (IsCondition(one))
         {
-            var (jumped, probe) = (Number(0), AddBoth("does not jump", "jumps"));
-            code.AddRange([Number(1), Create(OpCodes.Br, probe), jumped, probe, CallCondition()]);
-            code.Add(Create(OpCodes.Brfalse, (Instruction)copy.Operand));
+            var (probe, condition) = (AddBoth("does not jump", "jumps"), Import(nameof(Probe.Condition)));
+            code.AddRange(Rewriter.AfterBranch((Instruction)copy.Operand, probe, condition, out var jumped));
             copy.Operand = jumped;
         }
         else if (IsResult(method, one))

@@ -66,6 +66,19 @@ internal sealed partial class Rewriter(ModuleDefinition module)
         return string.Join(' ', lines.Select(line => line.Trim()));
     }
 
+    /// <summary>Returns the instructions that let a probe decide whether a branch jumps.</summary>
+    /// <param name="jumped">The new target of the branch.</param>
+    public static List<Instruction> AfterBranch(
+        Instruction target, Instruction probe, MethodReference condition, out Instruction jumped)
+    {
+        jumped = Number(0);
+        return
+        [
+            Number(1), Create(OpCodes.Br, probe), jumped, probe, Create(OpCodes.Call, condition),
+            Create(OpCodes.Brfalse, target),
+        ];
+    }
+
     /// <summary>Returns the instructions that replace the operands of a comparison by the result of
     /// <see cref="Probe.Compare"/> and 1.</summary>
     public static List<Instruction> Boundary(
@@ -145,8 +158,7 @@ internal sealed partial class Rewriter(ModuleDefinition module)
             if (IsBranch(one))
             {
                 // The compiler jumps if the condition is false.
-                var (jumped, probe) = (Number(0), AddBoth());
-                after = [Number(1), Create(OpCodes.Br, probe), jumped, probe, Create(OpCodes.Call, _condition), Create(OpCodes.Brfalse, (Instruction)operand!)];
+                after = [.. AfterBranch((Instruction)operand!, AddBoth(), _condition, out var jumped)];
                 operand = jumped;
             }
             else if (IsComparison(one) ? !IsBranch(next) && !(next.Operand is 0 && next.Next.OpCode == OpCodes.Ceq) : IsBoolean(one) && EndsOperand())
@@ -175,7 +187,7 @@ internal sealed partial class Rewriter(ModuleDefinition module)
                 return Number(Register(file, source, point.StartLine, name, isUpdate: false));
             }
         }
-
-        static Instruction Number(int value) => Create(OpCodes.Ldc_I4, value);
     }
+
+    private static Instruction Number(int value) => Create(OpCodes.Ldc_I4, value);
 }
