@@ -150,12 +150,12 @@ module internal Access =
             | Command.LeaseRevoke id ->
                 auth.CheckUser caller |> andThen (fun () -> leaseWrite auth leases caller id)
             | Command.Secret(SecretChange.Add(keys, _)) ->
-                firstOf keys (fun key -> auth.CheckWrite(caller, key, nothing))
-            | Command.Secret(SecretChange.Clear(key, rangeEnd)) ->
-                auth.CheckWrite(caller, key, rangeEnd)
+                firstOf keys (fun key -> auth.CheckSecretWrite(caller, key, nothing))
+            | Command.Secret(SecretChange.Clear(key, rangeEnd) | SecretChange.Destroy(key, rangeEnd)) ->
+                auth.CheckSecretWrite(caller, key, rangeEnd)
             | Command.Auth(AuthChange.UserOwnPassword(name, _, _)) when name = caller.Name ->
                 auth.CheckUser caller
-            | Command.Secret(SecretChange.UseKey _ | SecretChange.Encrypt _)
+            | Command.Secret(SecretChange.UseKey _ | SecretChange.Encrypt _ | SecretChange.NoteReader _)
             | Command.Compact _
             | Command.MemberAdd _
             | Command.MemberRemove _

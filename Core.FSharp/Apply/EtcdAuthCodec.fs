@@ -96,7 +96,8 @@ module internal EtcdAuthCodec =
         | AuthChange.UserAdd(name, hash) -> field UserAdd (writeUser name hash)
         | AuthChange.UserDelete name -> field UserDelete (writeTexts name "")
         | AuthChange.UserPassword(name, hash) -> field UserPassword (writePassword name hash)
-        | AuthChange.UserOwnPassword _ -> ValueNone
+        | AuthChange.UserOwnPassword _
+        | AuthChange.RoleSet _ -> ValueNone
         | AuthChange.UserGrant(name, role) -> field UserGrant (writeTexts name role)
         | AuthChange.UserRevoke(name, role) -> field UserRevoke (writeTexts name role)
         | AuthChange.RoleAdd name -> field RoleAdd (writeTexts name "")

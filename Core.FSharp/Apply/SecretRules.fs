@@ -49,25 +49,42 @@ module internal SecretRules =
                 | _ -> ()
         }
 
-    /// The keys that hold versions, and that the command compares with a plain value.
-    let private comparedWithText (table: SecretTable) (command: Command) =
+    /// The comparisons of a command with a plain value.
+    let private comparesWithText (table: SecretTable) (command: Command) : Compare list =
         let isText (compare: Compare) =
             compare.Target = CompareTarget.Value
-            && compare.RangeEnd.IsEmpty
             && not compare.Value.IsEmpty
             && SecretReference.IdIn compare.Value.Span = Guid.Empty
-            && table.Keys.ContainsKey compare.Key
 
-        let keysOf (request: TxnRequest) =
+        let inTxn (request: TxnRequest) =
             if table.IsEnabled && request.ComparesValues then
-                comparesOf request |> Seq.filter isText |> Seq.map _.Key |> List.ofSeq
+                comparesOf request |> Seq.filter isText |> List.ofSeq
             else
                 []
 
         match command with
-        | Command.Txn request -> keysOf request
-        | Command.Change request -> keysOf request.Txn
+        | Command.Txn request -> inTxn request
+        | Command.Change request -> inTxn request.Txn
         | _ -> []
+
+    /// The single keys that hold versions, and that the command compares with a plain value.
+    let private comparedWithText (table: SecretTable) (command: Command) =
+        comparesWithText table command
+        |> List.filter (fun compare ->
+            compare.RangeEnd.IsEmpty && table.Keys.ContainsKey compare.Key)
+        |> List.map _.Key
+
+    /// True if the command compares an interval with a plain value, and needs `findComparedInInterval`.
+    let comparesInterval (table: SecretTable) (command: Command) : bool =
+        comparesWithText table command
+        |> List.exists (fun compare -> not compare.RangeEnd.IsEmpty)
+
+    /// A secret in an interval that the command compares with a plain value. Members check this only before
+    /// they propose: the log of Kv 0.8.0 can contain such commands, which have succeeded.
+    let findComparedInInterval (table: SecretTable) (view: KeyspaceView) (command: Command) =
+        comparesWithText table command
+        |> Seq.collect (fun compare -> SecretTable.keysIn compare.Key compare.RangeEnd table)
+        |> Seq.tryFind (fun key -> currentId view key <> Guid.Empty)
 
     /// True if the command writes a reference, or writes or compares a key that holds versions. Only
     /// those commands need `check`.
@@ -81,7 +98,7 @@ module internal SecretRules =
     let check (auth: AuthState) (table: SecretTable) (view: KeyspaceView) caller command =
         let isReadableAt (id: Guid) (key: ReadOnlyMemory<byte>) =
             currentId view key = id
-            && auth.CheckRead(caller, key, nothing) = StoreError.None
+            && auth.CheckSecretRead(caller, key, nothing) = StoreError.None
 
         let mayGet (id: Guid) (key: ReadOnlyMemory<byte>) =
             match table.Versions.TryGetValue id with
@@ -141,46 +158,6 @@ module internal SecretRules =
 
         rest
 
-    let private keysIn (key: ReadOnlyMemory<byte>) rangeEnd (table: SecretTable) =
-        let range = KeyRange.Of(key, rangeEnd)
-
-        let isInside (other: ReadOnlyMemory<byte>) =
-            other.Span.SequenceCompareTo key.Span >= 0
-            && (not range.IsBounded || other.Span.SequenceCompareTo rangeEnd.Span < 0)
-
-        if range.IsSingle then
-            Array.filter table.Keys.ContainsKey [| key |]
-        else
-            table.Keys.Keys |> Seq.filter isInside |> Seq.toArray
-
-    /// A renamed secret could return under its former name. So removed keys that share a version are
-    /// also cleared, as far as the caller may write them. A copy that still exists keeps its history.
-    let private clear (auth: AuthState) (view: KeyspaceView) caller key rangeEnd table =
-        let keys = keysIn key rangeEnd table
-        let waiting = Collections.Generic.Queue keys
-        let seen = Collections.Generic.HashSet<Guid>()
-        let mutable rest = table
-        let mutable destroyed = 0
-
-        let isFormerName (holder: ReadOnlyMemory<byte>) =
-            currentId view holder = Guid.Empty
-            && auth.CheckWrite(caller, holder, nothing) = StoreError.None
-
-        while waiting.Count > 0 do
-            let holder = waiting.Dequeue()
-
-            for id in (SecretTable.versionsOf holder rest).Keys do
-                if seen.Add id then
-                    table.Versions[id].Holders
-                    |> Seq.filter isFormerName
-                    |> Seq.iter waiting.Enqueue
-
-                if currentId view holder <> id then
-                    rest <- SecretTable.release holder id rest
-                    destroyed <- destroyed + 1
-
-        struct (StoreError.None, ClearReply(view.Revision, keys.Length, destroyed) :> Reply, rest)
-
     /// Applies a command whose permissions have been checked.
     let apply auth (view: KeyspaceView) caller (change: SecretChange) (table: SecretTable) =
         let succeeded (next: SecretTable) =
@@ -196,9 +173,16 @@ module internal SecretRules =
 
         let replace (next: SecretTable) (version: SecretVersion) =
             if next.Versions.ContainsKey version.Id then
-                SecretTable.set version next
+                SecretTable.set (version.With(next.Versions[version.Id].Version.Facts)) next
             else
                 next
+
+        let cleared (clearing: SecretClearing) (next: SecretTable) =
+            let destroyed = table.Versions.Count - next.Versions.Count
+
+            struct (StoreError.None,
+                    ClearReply(view.Revision, clearing.KeyCount, destroyed) :> Reply,
+                    next)
 
         match change with
         | SecretChange.UseKey dataKey ->
@@ -212,4 +196,16 @@ module internal SecretRules =
             struct (StoreError.DataKeyChanged, null, table)
         | SecretChange.Add(keys, versions) -> succeeded (Array.fold2 add table keys versions)
         | SecretChange.Encrypt versions -> succeeded (Array.fold replace table versions)
-        | SecretChange.Clear(key, rangeEnd) -> clear auth view caller key rangeEnd table
+        | SecretChange.NoteReader(reader, ids) ->
+            succeeded (
+                Array.fold (SecretTable.changeFacts (fun facts -> facts.With reader)) table ids
+            )
+        | SecretChange.Clear(key, rangeEnd) ->
+            let clearing = SecretClearing(auth, view, table, caller, key, rangeEnd)
+            cleared clearing clearing.Released
+        | SecretChange.Destroy(key, rangeEnd) ->
+            let clearing = SecretClearing(auth, view, table, caller, key, rangeEnd)
+
+            match clearing.FindObstacle() with
+            | Some _ -> struct (StoreError.SecretSurvives, null, table)
+            | None -> cleared clearing (clearing.Destroy())

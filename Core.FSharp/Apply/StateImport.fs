@@ -9,6 +9,7 @@ open Kv.Core.Raft
 open Kv.Core.Mvcc
 open Kv.Core.Auth
 open Kv.Core.Changes
+open Kv.Core.Secrets
 
 /// Collects leases, rows, users and roles, and builds one state from them. Not thread-safe.
 [<Sealed>]
@@ -110,7 +111,10 @@ type StateImport() =
 
             first <- stop
 
-        { next with Secrets = secrets }
+        {
+            next with
+                Secrets = SecretTable.afterLoss secrets
+        }
 
     /// Largest revision that can be imported.
     static member RevisionMax: Revision = int64 Limits.countMax

@@ -34,6 +34,16 @@ type StoreState internal (data: StoreData) =
         + data.Records.CommentBytes
         + data.Secrets.Bytes
 
+    /// Continues the checks of `Access` with those for a caller whose roles exclude secrets.
+    let thenSecrets (caller: Caller) (check: SecretAccess -> StoreError) (error: StoreError) =
+        if
+            error = StoreError.None
+            && SecretAccess.IsNeeded(data.Auth, data.Secrets, caller)
+        then
+            check (SecretAccess(data.Auth, KeyspaceView space, data.Leases, caller))
+        else
+            error
+
     member internal _.Data = data
 
     /// The initial state of a new cluster, equal on all its members; applied index 0.
@@ -76,7 +86,8 @@ type StoreState internal (data: StoreData) =
             data with
                 ClusterId = clusterId
                 Configuration = fresh.Configuration
-                Secrets = SecretRules.afterCompaction space.View data.Secrets
+                Secrets =
+                    SecretRules.afterCompaction space.View data.Secrets |> SecretTable.afterLoss
                 Space = space.Seal()
                 Records =
                     if skipped > 0L then
@@ -313,18 +324,42 @@ type StoreState internal (data: StoreData) =
     /// The permission error if the caller ran the command now.
     member _.Check(caller: Caller, command: Command) : StoreError =
         Access.check data.Auth data.Leases caller command
+        |> thenSecrets caller (fun access -> access.Check command)
 
     member _.Secrets: SecretState = SecretState data.Secrets
 
     /// False if the command cannot fail `CheckSecrets`. Takes almost no time in a store without secrets.
     member _.TouchesSecrets(command: Command) : bool =
         SecretRules.touches data.Secrets command
+        || (data.Secrets.IsEnabled && SecretRules.comparesInterval data.Secrets command)
 
     /// The error of a put or a compare that breaks the rules for secrets, with its key.
     member _.CheckSecrets
         (caller: Caller, command: Command)
         : struct (StoreError * ReadOnlyMemory<byte>) =
-        SecretRules.check data.Auth data.Secrets (KeyspaceView space) caller command
+        let view = KeyspaceView space
+
+        match SecretRules.findComparedInInterval data.Secrets view command with
+        | Some key -> struct (StoreError.IsSecret, key)
+        | None -> SecretRules.check data.Auth data.Secrets view caller command
+
+    /// Why `SecretChange.Destroy` would fail for a caller who has the permission.
+    member _.FindClearObstacle
+        (caller: Caller, key: ReadOnlyMemory<byte>, rangeEnd: ReadOnlyMemory<byte>)
+        : ClearObstacle option =
+        SecretClearing(data.Auth, KeyspaceView space, data.Secrets, caller, key, rangeEnd)
+            .FindObstacle()
+
+    /// The number of keys whose current secrets must be rotated by this time, in milliseconds since 1970.
+    member this.CountSecretsDue(time: int64) : int =
+        let countKeys (version: SecretVersion) =
+            this.Secrets.HoldersOf version.Id
+            |> Seq.filter (fun key -> SecretReference.IdIn(this.Get(key, 0L)) = version.Id)
+            |> Seq.length
+
+        this.Secrets.Versions
+        |> Seq.filter (fun version -> version.Facts.RotateBy > 0L && version.Facts.RotateBy <= time)
+        |> Seq.sumBy countKeys
 
     /// This state for a restore that lacks these data keys. The secrets that need them have no value.
     member _.WithoutDataKeys(dataKeys: uint64[]) : StoreState =
@@ -336,7 +371,9 @@ type StoreState internal (data: StoreData) =
     /// Renewing a lease requires write permission for all its keys.
     member _.CheckLeaseRenewal(caller: Caller, id: LeaseId) : StoreError =
         match data.Auth.CheckUser caller with
-        | StoreError.None -> Access.leaseWrite data.Auth data.Leases caller id
+        | StoreError.None ->
+            Access.leaseWrite data.Auth data.Leases caller id
+            |> thenSecrets caller (fun access -> access.CheckLease id)
         | error -> error
 
     /// Listing the keys of a lease requires read permission for all of them.

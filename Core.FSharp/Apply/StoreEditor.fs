@@ -217,6 +217,7 @@ type internal StoreEditor(start: StoreData, values: ComparedValues, mayDefer: bo
             refused StoreError.Malformed
         else
             records <- RevisionRecords.endBefore (space.VisibleRevision + 1L) records
+            secrets <- SecretTable.afterLoss secrets
             space.SkipTo revision
             empty ()
 
@@ -368,6 +369,7 @@ type internal StoreEditor(start: StoreData, values: ComparedValues, mayDefer: bo
             else StoreError.None
 
         match command with
+        | Command.Secret(SecretChange.NoteReader _) -> StoreError.None
         | Command.Put _
         | Command.Secret(SecretChange.Add _)
         | Command.LeaseGrant _ -> adding true
@@ -471,14 +473,18 @@ type internal StoreEditor(start: StoreData, values: ComparedValues, mayDefer: bo
         user <- caller.Name
         stamp <- stamped
         touchesSecrets <- secrets.IsEnabled && SecretRules.touches secrets command
-        defers <- mayDefer && not touchesSecrets && isDeferrable command
+        let excludesSecrets = SecretAccess.IsNeeded(auth, secrets, caller)
+        defers <- mayDefer && not (touchesSecrets || excludesSecrets) && isDeferrable command
 
         if not defers || space.NeedsFlush then
             flush ()
 
         let denied =
             if isNull cluster.Etcd then
-                Access.check auth leases caller command
+                match Access.check auth leases caller command with
+                | StoreError.None when excludesSecrets ->
+                    SecretAccess(auth, space.View, leases, caller).Check command
+                | error -> error
             elif refusals.ByUser then
                 EtcdAccess.check cluster.Etcd auth leases caller command
             else

@@ -23,6 +23,18 @@ module internal AuthBlocks =
     [<Literal>]
     let Ended = 4uy
 
+    /// Takes the place of `Role`.
+    [<Literal>]
+    let RoleWithOptions = 5uy
+
+    let private writeRole (writer: FieldWriter) (role: Role) : unit =
+        let hasOptions = role.Options <> RoleOptions.None
+        writer.Byte(if hasOptions then RoleWithOptions else Role)
+        AuthCodec.writeRole writer role
+
+        if hasOptions then
+            writer.Byte(byte role.Options)
+
     let private writeHead (writer: FieldWriter) (state: AuthState) : unit =
         writer.Byte Head
         writer.Flag state.IsEnabled
@@ -34,10 +46,7 @@ module internal AuthBlocks =
             yield fun writer -> writeHead writer state
 
             for entry in state.Tables.Roles.Values do
-                yield
-                    fun writer ->
-                        writer.Byte Role
-                        AuthCodec.writeRole writer entry.Role
+                yield fun writer -> writeRole writer entry.Role
 
             for user in state.Tables.Users.Values do
                 yield
@@ -85,8 +94,11 @@ type internal AuthBlockReader() =
         if revision = 0UL then
             reader.Fail()
 
-    let readRole (reader: byref<FieldReader>) =
-        let role = AuthCodec.readRole &reader
+    let readRole (reader: byref<FieldReader>) (hasOptions: bool) =
+        let mutable role = AuthCodec.readRole &reader
+
+        if hasOptions then
+            role <- Role(role.Name, role.Permissions, AuthCodec.readOptions &reader)
 
         if reader.IsFailed || not (follows AuthBlocks.Role role.Name) then
             reader.Fail()
@@ -116,7 +128,8 @@ type internal AuthBlockReader() =
         while reader.Left > 0 do
             match reader.Byte() with
             | AuthBlocks.Head -> readHead &reader
-            | AuthBlocks.Role when kind <> 0uy -> readRole &reader
+            | AuthBlocks.Role when kind <> 0uy -> readRole &reader false
+            | AuthBlocks.RoleWithOptions when kind <> 0uy -> readRole &reader true
             | AuthBlocks.User when kind <> 0uy -> readUser &reader
             | AuthBlocks.Ended when kind <> 0uy -> readEnded &reader
             | _ -> reader.Fail()

@@ -23,6 +23,9 @@ type AuthChange =
     | RoleDelete of Name: string
     | RoleGrant of Name: string * Permission: Permission
     | RoleRevoke of Name: string * Key: byte[] * RangeEnd: byte[]
+    /// Enables and disables options of a role, which is first added if `IsNew`. Needs
+    /// `ReleaseRules.FirstRecorded`.
+    | RoleSet of Name: string * IsNew: bool * Enable: RoleOptions * Disable: RoleOptions
 
 /// The binary format of changes, users and roles. Tags are never reused.
 [<RequireQualifiedAccess>]
@@ -63,6 +66,9 @@ module internal AuthCodec =
     [<Literal>]
     let private UserOwnPassword = 12uy
 
+    [<Literal>]
+    let private RoleSet = 13uy
+
     let private span (bytes: byte[]) = ReadOnlySpan<byte> bytes
 
     let private writePermission (writer: FieldWriter) (permission: Permission) : unit =
@@ -90,6 +96,9 @@ module internal AuthCodec =
             permissions[i] <- readPermission &reader
 
         Role(name, permissions)
+
+    let readOptions (reader: byref<FieldReader>) : RoleOptions =
+        LanguagePrimitives.EnumOfValue(reader.ByteUpTo(byte RoleOptions.All))
 
     let writeUser (writer: FieldWriter) (user: User) : unit =
         writer.Text user.Name
@@ -141,6 +150,11 @@ module internal AuthCodec =
             writeOne writer RoleRevoke name
             writer.Bytes(span key)
             writer.Bytes(span rangeEnd)
+        | AuthChange.RoleSet(name, isNew, enable, disable) ->
+            writeOne writer RoleSet name
+            writer.Flag isNew
+            writer.Byte(byte enable)
+            writer.Byte(byte disable)
 
     let private readTwo (reader: byref<FieldReader>) : struct (string * string) =
         let first = reader.Text()
@@ -154,6 +168,12 @@ module internal AuthCodec =
         let name = reader.Text()
         let key = reader.Bytes().ToArray()
         AuthChange.RoleRevoke(name, key, reader.Bytes().ToArray())
+
+    let private readSet (reader: byref<FieldReader>) : AuthChange =
+        let name = reader.Text()
+        let isNew = reader.Flag()
+        let enable = readOptions &reader
+        AuthChange.RoleSet(name, isNew, enable, readOptions &reader)
 
     /// If the reader has failed, the result is incomplete and must not be used.
     let read (reader: byref<FieldReader>) : AuthChange =
@@ -180,6 +200,7 @@ module internal AuthCodec =
         | RoleDelete -> AuthChange.RoleDelete(reader.Text())
         | RoleGrant -> readGrant &reader
         | RoleRevoke -> readRevoke &reader
+        | RoleSet -> readSet &reader
         | _ ->
             reader.Fail()
             Unchecked.defaultof<AuthChange>

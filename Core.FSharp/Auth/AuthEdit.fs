@@ -216,7 +216,7 @@ module internal AuthEdit =
                     else
                         AuthTables.holdersOf name state.Tables
 
-                withRole state restricted (Role(name, add permission role.Permissions))
+                withRole state restricted (role.With(add permission role.Permissions))
 
     let private roleRevoke (state: AuthState) (name: string) (key: byte[]) (rangeEnd: byte[]) =
         match state.FindRole name with
@@ -227,7 +227,20 @@ module internal AuthEdit =
             if others.Length = role.Permissions.Length then
                 refused StoreError.PermissionNotGranted state
             else
-                withRole state (AuthTables.holdersOf name state.Tables) (Role(name, others))
+                withRole state (AuthTables.holdersOf name state.Tables) (role.With others)
+
+    let private roleSet (state: AuthState) name isNew (enable: RoleOptions) (disable: RoleOptions) =
+        let set (permissions: Permission[]) (options: RoleOptions) =
+            let next = (options ||| enable) &&& (RoleOptions.All ^^^ disable)
+            withRole state Set.empty (Role(name, permissions, next))
+
+        match state.FindRole name with
+        | _ when name = "" -> refused StoreError.RoleEmpty state
+        | _ when name = Names.RootRole -> refused StoreError.InvalidAuthManagement state
+        | null when isNew -> set [||] RoleOptions.None
+        | null -> refused StoreError.RoleNotFound state
+        | _ when isNew -> refused StoreError.RoleExists state
+        | role -> set role.Permissions role.Options
 
     /// Keeps the revision, because a new one would end the signed tokens of all users.
     let withEnded (ended: EndedTokens) (state: AuthState) : AuthState =
@@ -262,3 +275,5 @@ module internal AuthEdit =
         | AuthChange.RoleDelete name -> roleDelete state name
         | AuthChange.RoleGrant(name, permission) -> roleGrant state name permission rules
         | AuthChange.RoleRevoke(name, key, rangeEnd) -> roleRevoke state name key rangeEnd
+        | AuthChange.RoleSet(name, isNew, enable, disable) ->
+            roleSet state name isNew enable disable

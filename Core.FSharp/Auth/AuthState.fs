@@ -13,6 +13,10 @@ type internal Grants = {
     IsRoot: bool
     Read: KeyCover[]
     Write: KeyCover[]
+    /// The same for the roles that do not exclude secrets.
+    ReadSecrets: KeyCover[]
+    WriteSecrets: KeyCover[]
+    IsAuditor: bool
 }
 
 /// The users, the roles, and whether authentication is enabled. Immutable; belongs to one applied index.
@@ -30,11 +34,15 @@ type AuthState
 
     let resolve (user: User) : Grants =
         let held = user.Roles |> Array.choose roles.TryFind
+        let withSecrets = held |> Array.filter (fun one -> not one.Role.ExcludesSecrets)
 
         {
             IsRoot = Array.contains Names.RootRole user.Roles
             Read = held |> Array.map _.Read
             Write = held |> Array.map _.Write
+            ReadSecrets = withSecrets |> Array.map _.Read
+            WriteSecrets = withSecrets |> Array.map _.Write
+            IsAuditor = held |> Array.exists _.Role.Audits
         }
 
     let grantsOf (name: string) : Grants voption =
@@ -113,13 +121,15 @@ type AuthState
             | user ->
                 max 0L (AuthBytes.ofUser (User(name, hash, user.Roles)) - AuthBytes.ofUser user)
         | AuthChange.UserGrant(_, role) -> AuthBytes.ofHeldRole role
-        | AuthChange.RoleAdd name -> AuthBytes.ofRole (Role(name, [||]))
+        | AuthChange.RoleAdd name
+        | AuthChange.RoleSet(name, true, _, _) -> AuthBytes.ofRole (Role(name, [||]))
         | AuthChange.RoleGrant(_, permission) -> AuthBytes.ofPermission permission
         | AuthChange.Enable
         | AuthChange.Disable
         | AuthChange.UserDelete _
         | AuthChange.UserRevoke _
         | AuthChange.RoleDelete _
+        | AuthChange.RoleSet _
         | AuthChange.RoleRevoke _ -> 0L
 
     /// Checks the current permissions of the caller, whenever it authenticated.
@@ -155,6 +165,47 @@ type AuthState
 
     /// Checks that the caller has the root role.
     member this.CheckRoot(caller: Caller) : StoreError = this.Demand(caller, _.IsRoot)
+
+    /// Checks that the caller has the root role, or is an auditor.
+    member this.CheckAudit(caller: Caller) : StoreError = this.Demand(caller, _.IsAuditor)
+
+    /// True if the caller has a role with the option `Audits`. The root role does not count.
+    member _.IsAuditor(caller: Caller) : bool =
+        grantsOf caller.Name |> ValueOption.exists _.IsAuditor
+
+    /// False if the caller's permissions for secrets are the same as for other keys.
+    member _.ExcludesSecrets(caller: Caller) : bool =
+        match if isEnabled then grantsOf caller.Name else ValueNone with
+        | ValueSome grants -> not grants.IsRoot && grants.ReadSecrets.Length < grants.Read.Length
+        | ValueNone -> false
+
+    /// Checks that the caller may read the text of the secrets in an interval.
+    member this.CheckSecretRead
+        (caller: Caller, key: ReadOnlyMemory<byte>, rangeEnd: ReadOnlyMemory<byte>)
+        =
+        this.DemandNow(
+            caller,
+            (fun grants -> KeyCover.Covers(grants.ReadSecrets, key.Span, rangeEnd.Span))
+        )
+
+    /// Checks that the caller may write, remove and clear the secrets in an interval.
+    member this.CheckSecretWrite
+        (caller: Caller, key: ReadOnlyMemory<byte>, rangeEnd: ReadOnlyMemory<byte>)
+        =
+        this.DemandNow(
+            caller,
+            (fun grants -> KeyCover.Covers(grants.WriteSecrets, key.Span, rangeEnd.Span))
+        )
+
+    /// Checks that the caller may learn which keys an interval has, but not their values.
+    member this.CheckList
+        (caller: Caller, key: ReadOnlyMemory<byte>, rangeEnd: ReadOnlyMemory<byte>)
+        =
+        this.DemandNow(
+            caller,
+            (fun grants ->
+                grants.IsAuditor || KeyCover.Covers(grants.Read, key.Span, rangeEnd.Span))
+        )
 
     /// Checks that the caller may read the whole interval.
     member this.CheckRead
@@ -195,18 +246,18 @@ type AuthState
             (fun grants -> KeyCover.Covers(grants.Write, key.Span, rangeEnd.Span))
         )
 
-    /// Users may read their own entry; root may read all.
+    /// Users may read their own entry; root and auditors may read all.
     member this.CheckUserRead(caller: Caller, name: string) : StoreError =
         if caller.Name = name then
             this.CheckUser caller
         else
-            this.CheckRoot caller
+            this.CheckAudit caller
 
-    /// Users may read the roles they have; root may read all.
+    /// Users may read the roles they have; root and auditors may read all.
     member this.CheckRoleRead(caller: Caller, name: string) : StoreError =
         let user = this.FindUser caller.Name
 
         if not (isNull user) && Array.contains name user.Roles then
             this.CheckUser caller
         else
-            this.CheckRoot caller
+            this.CheckAudit caller

@@ -21,11 +21,26 @@ type Permission(kind: PermissionKind, key: byte[], rangeEnd: byte[]) =
         key.SequenceEqual(ReadOnlySpan<byte> this.Key)
         && rangeEnd.SequenceEqual(ReadOnlySpan<byte> this.RangeEnd)
 
+/// What a role has besides permissions for keys. etcd has none of these.
+[<Flags>]
+type RoleOptions =
+    | None = 0uy
+    /// The permissions of the role do not apply to secrets.
+    | ExcludesSecrets = 1uy
+    /// The role may review users, settings, the audit log and the readers of secrets.
+    | Audits = 2uy
+    | All = 3uy
+
 [<Sealed; AllowNullLiteral>]
-type Role(name: string, permissions: Permission[]) =
+type Role(name: string, permissions: Permission[], options: RoleOptions) =
+    new(name: string, permissions: Permission[]) = Role(name, permissions, RoleOptions.None)
     member _.Name = name
     /// Sorted by key.
     member _.Permissions = permissions
+    member _.Options = options
+    member _.ExcludesSecrets = options.HasFlag RoleOptions.ExcludesSecrets
+    member _.Audits = options.HasFlag RoleOptions.Audits
+    member internal _.With(others: Permission[]) = Role(name, others, options)
 
 [<Sealed; AllowNullLiteral>]
 type User(name: string, passwordHash: string, roles: string[]) =

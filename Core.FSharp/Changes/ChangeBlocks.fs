@@ -193,6 +193,7 @@ type internal ChangeBlockReader() =
             | ChangeBlocks.Run -> readRun &reader authors &previous
             | ChangeBlocks.Id -> readId &reader
             | SecretCodec.Head when not secrets.IsEnabled -> secrets <- SecretCodec.readHead &reader
-            | SecretCodec.Version when secrets.IsEnabled ->
-                secrets <- SecretCodec.readHeld &reader secrets
+            | SecretCodec.Version
+            | SecretCodec.KnownVersion as item when secrets.IsEnabled ->
+                secrets <- SecretCodec.readHeld &reader item secrets
             | _ -> reader.Fail()

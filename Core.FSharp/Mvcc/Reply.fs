@@ -54,6 +54,8 @@ type StoreError =
     | SecretUnavailable = 36
     /// Versions were encrypted with a data key that has been replaced since.
     | DataKeyChanged = 37
+    /// An earlier value of a secret cannot be destroyed; see `ClearObstacle`.
+    | SecretSurvives = 38
 
 [<AbstractClass; AllowNullLiteral>]
 type Reply(revision: Revision) =

@@ -10,7 +10,8 @@ type ReleaseRules private () =
     /// A cluster upgrades only from this release.
     static member val Previous = Version(0, 8, 0)
 
-    /// The first release that can read the releases in the log and in snapshots.
+    /// The first release that can read the releases in the log and in snapshots, and also the readers of
+    /// secrets and the options of roles.
     static member val FirstRecorded = Version(0, 9, 0)
 
     /// The oldest release of Kv that may take part in this cluster. Members refuse older ones.

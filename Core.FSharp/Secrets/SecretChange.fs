@@ -8,22 +8,35 @@ open Kv.Core.Mvcc
 
 /// One encrypted value. It is not a row, so no read, watch or hash of the keys can contain it.
 [<Sealed; AllowNullLiteral>]
-type SecretVersion(id: Guid, dataKey: uint64, cipher: byte[]) =
+type SecretVersion(id: Guid, dataKey: uint64, cipher: byte[], facts: SecretFacts) =
+    static let unknown = SecretFacts.Unknown
+    new(id: Guid, dataKey: uint64, cipher: byte[]) = SecretVersion(id, dataKey, cipher, unknown)
     member _.Id = id
     /// The id of the key that has encrypted it; 0 if the cluster was restored without that key.
     member _.DataKey = dataKey
     member _.Cipher = cipher
+    member _.Facts = facts
+
+    member _.With(others: SecretFacts) =
+        SecretVersion(id, dataKey, cipher, others)
 
 [<RequireQualifiedAccess; NoComparison; ReferenceEquality>]
 type SecretChange =
     /// New versions use this data key from here on. The first such command enables secrets.
     | UseKey of DataKey: uint64
     /// Stores one version for each key. A key gets its version with a later put of the reference.
+    /// Versions with facts need `ReleaseRules.FirstRecorded`.
     | Add of Keys: ReadOnlyMemory<byte>[] * Versions: SecretVersion[]
     /// Replaces the encrypted bytes of the versions that still exist.
     | Encrypt of Versions: SecretVersion[]
-    /// Destroys the versions of the keys in an interval, except for the current ones.
+    /// Takes the earlier versions from the keys in an interval, although other keys may keep them. Only the
+    /// logs of Kv 0.8.0 contain it.
     | Clear of Key: ReadOnlyMemory<byte> * RangeEnd: ReadOnlyMemory<byte>
+    /// Destroys the earlier versions of the keys in an interval, or fails. Needs
+    /// `ReleaseRules.FirstRecorded`.
+    | Destroy of Key: ReadOnlyMemory<byte> * RangeEnd: ReadOnlyMemory<byte>
+    /// Adds a reader to the versions that still exist. Needs `ReleaseRules.FirstRecorded`.
+    | NoteReader of Reader: SecretReader * Ids: Guid[]
 
     /// The data key that a member needs before it stores this command; 0 for none.
     member this.NeededKey: uint64 =
@@ -33,9 +46,21 @@ type SecretChange =
         | Encrypt versions when versions.Length > 0 -> versions[0].DataKey
         | Add _
         | Encrypt _
-        | Clear _ -> 0UL
+        | Clear _
+        | Destroy _
+        | NoteReader _ -> 0UL
 
-/// The result of `SecretChange.Clear`.
+/// Why earlier versions cannot be destroyed.
+[<RequireQualifiedAccess; NoComparison; NoEquality>]
+type ClearObstacle =
+    /// One of them is the current value of this other key, which is empty if the caller may not read it.
+    | InUse of Key: ReadOnlyMemory<byte>
+    /// One of them is in the history of a key that the caller may not write.
+    | Shared
+    /// This key had a plain value before its secret. A compaction at this revision deletes that value.
+    | PlainValue of Key: ReadOnlyMemory<byte> * Revision: int64
+
+/// The result of `SecretChange.Destroy`.
 [<Sealed; AllowNullLiteral>]
 type ClearReply(revision: int64, keys: int, destroyed: int) =
     inherit Reply(revision)

@@ -21,21 +21,90 @@ module internal SecretCodec =
     [<Literal>]
     let Version = 11uy
 
+    /// The same with the facts of the version.
+    [<Literal>]
+    let KnownVersion = 12uy
+
+    let private writeId (writer: FieldWriter) (id: Guid) : unit =
+        writer.Bytes(ReadOnlySpan(id.ToByteArray()))
+
+    let private readId (reader: byref<FieldReader>) : Guid =
+        let id = reader.Bytes()
+
+        if id.Length = IdBytes && id.Span.ContainsAnyExcept 0uy then
+            Guid id.Span
+        else
+            reader.Fail()
+            Guid.Empty
+
+    let private writeReader (writer: FieldWriter) (one: SecretReader) : unit =
+        writer.Text one.User
+        writer.Text one.Principal
+
+    let private readReader (reader: byref<FieldReader>) : SecretReader =
+        let user = reader.Text()
+
+        {
+            User = user
+            Principal = reader.Text()
+        }
+
+    let private writeFacts (writer: FieldWriter) (facts: SecretFacts) : unit =
+        writer.Signed facts.Created
+        writer.Signed facts.RotateBy
+        writeReader writer facts.Author
+        writer.Flag facts.OmitsPrincipals
+        writer.Flag facts.IsComplete
+        writer.Varint(uint64 facts.Readers.Count)
+        Set.iter (writeReader writer) facts.Readers
+
+    let private readFacts (reader: byref<FieldReader>) : SecretFacts =
+        let created = reader.Signed()
+        let rotateBy = reader.Signed()
+        let author = readReader &reader
+        let omitsPrincipals = reader.Flag()
+        let isComplete = reader.Flag()
+        let mutable readers = Set.empty
+
+        for _ in 1 .. reader.Count 2 do
+            readers <- readers.Add(readReader &reader)
+
+        if readers.IsEmpty then
+            reader.Fail()
+
+        {
+            Created = created
+            Author = author
+            RotateBy = rotateBy
+            Readers = readers
+            OmitsPrincipals = omitsPrincipals
+            IsComplete = isComplete
+        }
+
     let private writeVersion (writer: FieldWriter) (version: SecretVersion) : unit =
-        writer.Bytes(ReadOnlySpan(version.Id.ToByteArray()))
+        writeId writer version.Id
         writer.Fixed64 version.DataKey
         writer.Bytes(ReadOnlySpan version.Cipher)
 
-    let private readVersion (reader: byref<FieldReader>) : SecretVersion =
-        let id = reader.Bytes()
+    let private readVersion (reader: byref<FieldReader>) (hasFacts: bool) : SecretVersion =
+        let id = readId &reader
         let dataKey: uint64 = reader.Fixed64()
-        let cipher = reader.Bytes().ToArray()
+        let version = SecretVersion(id, dataKey, reader.Bytes().ToArray())
 
-        if id.Length = IdBytes && id.Span.ContainsAnyExcept 0uy then
-            SecretVersion(Guid id.Span, dataKey, cipher)
+        if hasFacts then
+            version.With(readFacts &reader)
         else
-            reader.Fail()
-            null
+            version
+
+    let private writeInterval
+        (writer: FieldWriter)
+        (tag: byte)
+        (key: ReadOnlyMemory<byte>)
+        (rangeEnd: ReadOnlyMemory<byte>)
+        =
+        writer.Byte tag
+        writer.Bytes key.Span
+        writer.Bytes rangeEnd.Span
 
     /// The needed data key comes first, so that a member finds it without decoding the command.
     let write (writer: FieldWriter) (change: SecretChange) : unit =
@@ -44,22 +113,29 @@ module internal SecretCodec =
         match change with
         | SecretChange.UseKey _ -> writer.Byte 1uy
         | SecretChange.Add(keys, versions) ->
-            writer.Byte 2uy
+            let hasFacts = versions |> Array.exists (fun one -> not one.Facts.IsUnknown)
+            writer.Byte(if hasFacts then 5uy else 2uy)
             writer.Varint(uint64 versions.Length)
 
             for key, version in Array.zip keys versions do
                 writer.Bytes key.Span
                 writeVersion writer version
+
+                if hasFacts then
+                    writeFacts writer version.Facts
         | SecretChange.Encrypt versions ->
             writer.Byte 3uy
             writer.Varint(uint64 versions.Length)
             Array.iter (writeVersion writer) versions
-        | SecretChange.Clear(key, rangeEnd) ->
-            writer.Byte 4uy
-            writer.Bytes key.Span
-            writer.Bytes rangeEnd.Span
+        | SecretChange.Clear(key, rangeEnd) -> writeInterval writer 4uy key rangeEnd
+        | SecretChange.Destroy(key, rangeEnd) -> writeInterval writer 6uy key rangeEnd
+        | SecretChange.NoteReader(one, ids) ->
+            writer.Byte 7uy
+            writeReader writer one
+            writer.Varint(uint64 ids.Length)
+            Array.iter (writeId writer) ids
 
-    let private readVersions (reader: byref<FieldReader>) (hasKeys: bool) : SecretChange =
+    let private readVersions (reader: byref<FieldReader>) (hasKeys: bool) (hasFacts: bool) =
         let count = reader.Count VersionBytesMin
         let keys = Array.zeroCreate<ReadOnlyMemory<byte>> count
         let versions = Array.zeroCreate<SecretVersion> count
@@ -68,16 +144,25 @@ module internal SecretCodec =
             if hasKeys then
                 keys[i] <- reader.Bytes()
 
-            versions[i] <- readVersion &reader
+            versions[i] <- readVersion &reader hasFacts
 
         if hasKeys then
             SecretChange.Add(keys, versions)
         else
             SecretChange.Encrypt versions
 
-    let private readClear (reader: byref<FieldReader>) : SecretChange =
+    let private readInterval (reader: byref<FieldReader>) =
         let key = reader.Bytes()
-        SecretChange.Clear(key, reader.Bytes())
+        key, reader.Bytes()
+
+    let private readNote (reader: byref<FieldReader>) : SecretChange =
+        let one = readReader &reader
+        let ids = Array.zeroCreate<Guid>(reader.Count IdBytes)
+
+        for i in 0 .. ids.Length - 1 do
+            ids[i] <- readId &reader
+
+        SecretChange.NoteReader(one, ids)
 
     /// If the reader has failed, the result is incomplete and must not be used.
     let read (reader: byref<FieldReader>) : SecretChange =
@@ -86,9 +171,12 @@ module internal SecretCodec =
         let change =
             match reader.Byte() with
             | 1uy -> SecretChange.UseKey dataKey
-            | 2uy -> readVersions &reader true
-            | 3uy -> readVersions &reader false
-            | 4uy -> readClear &reader
+            | 2uy -> readVersions &reader true false
+            | 3uy -> readVersions &reader false false
+            | 4uy -> SecretChange.Clear(readInterval &reader)
+            | 5uy -> readVersions &reader true true
+            | 6uy -> SecretChange.Destroy(readInterval &reader)
+            | 7uy -> readNote &reader
             | _ ->
                 reader.Fail()
                 SecretChange.UseKey 0UL
@@ -105,8 +193,13 @@ module internal SecretCodec =
             writer.Fixed64 table.DataKey
 
         let writeHeld (held: HeldVersion) (writer: FieldWriter) =
-            writer.Byte Version
+            let facts = held.Version.Facts
+            writer.Byte(if facts.IsUnknown then Version else KnownVersion)
             writeVersion writer held.Version
+
+            if not facts.IsUnknown then
+                writeFacts writer facts
+
             writer.Varint(uint64 held.Holders.Count)
 
             for key in held.Holders do
@@ -125,9 +218,9 @@ module internal SecretCodec =
             DataKey = reader.Fixed64()
     }
 
-    /// Reads the item `Version` after its first byte, and adds it to the table.
-    let readHeld (reader: byref<FieldReader>) (table: SecretTable) : SecretTable =
-        let version = readVersion &reader
+    /// Reads the item of a version after its first byte, and adds it to the table.
+    let readHeld (reader: byref<FieldReader>) (item: byte) (table: SecretTable) : SecretTable =
+        let version = readVersion &reader (item = KnownVersion)
         let count = reader.Count 2
 
         if count = 0 || table.Versions.ContainsKey version.Id then

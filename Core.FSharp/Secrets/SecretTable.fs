@@ -52,7 +52,8 @@ module internal SecretTable =
         Bytes = 0L
     }
 
-    let sizeOf (version: SecretVersion) : int64 = EntryBytes + version.Cipher.LongLength
+    let sizeOf (version: SecretVersion) : int64 =
+        EntryBytes + version.Cipher.LongLength + version.Facts.Bytes
 
     /// Null if there is no such version.
     let find (id: Guid) (table: SecretTable) : SecretVersion =
@@ -64,6 +65,20 @@ module internal SecretTable =
         match table.Keys.TryGetValue key with
         | true, versions -> versions
         | _ -> Map.empty
+
+    /// The keys in an interval that hold versions, in key order.
+    let keysIn (key: ReadOnlyMemory<byte>) (rangeEnd: ReadOnlyMemory<byte>) (table: SecretTable) =
+        let isBefore (limit: ReadOnlyMemory<byte>) (other: ReadOnlyMemory<byte>) =
+            other.Span.SequenceCompareTo limit.Span < 0
+
+        let isOpen = rangeEnd.Length = 1 && rangeEnd.Span[0] = 0uy
+
+        if rangeEnd.IsEmpty then
+            Seq.filter table.Keys.ContainsKey [ key ]
+        else
+            table.Keys.Keys
+            |> Seq.skipWhile (isBefore key)
+            |> Seq.takeWhile (fun other -> isOpen || isBefore rangeEnd other)
 
     /// Adds a version to the sums (`sign` 1), or takes it out of them (-1).
     let private count (sign: int) (version: SecretVersion) (table: SecretTable) : SecretTable =
@@ -92,6 +107,19 @@ module internal SecretTable =
             rest with
                 Versions = rest.Versions.SetItem(version.Id, held)
         }
+
+    /// Changes the facts of a version, if it exists.
+    let changeFacts (change: SecretFacts -> SecretFacts) (table: SecretTable) (id: Guid) =
+        match find id table with
+        | null -> table
+        | version -> set (version.With(change version.Facts)) table
+
+    /// Called when later log entries, and with them readers, may have been lost.
+    let afterLoss (table: SecretTable) : SecretTable =
+        table.Versions.Values
+        |> Seq.filter _.Version.Facts.IsComplete
+        |> Seq.map _.Version.Id
+        |> Seq.fold (changeFacts (fun facts -> { facts with IsComplete = false })) table
 
     /// Lets a key hold an existing version.
     let hold (key: ReadOnlyMemory<byte>) (id: Guid) (revision: Revision) (table: SecretTable) =
@@ -152,7 +180,7 @@ module internal SecretTable =
 
         for held in table.Versions.Values do
             if isLost held.Version.DataKey then
-                rest <- set (SecretVersion(held.Version.Id, 0UL, [||])) rest
+                rest <- set (SecretVersion(held.Version.Id, 0UL, [||], held.Version.Facts)) rest
 
         if isLost table.DataKey then
             { rest with DataKey = 0UL }
@@ -171,6 +199,14 @@ type SecretState internal (table: SecretTable) =
     member _.Versions: SecretVersion seq = table.Versions.Values |> Seq.map _.Version
     /// Null if there is no such version.
     member _.Find(id: Guid) : SecretVersion = SecretTable.find id table
+
+    /// The keys in an interval that are secrets, or still hold earlier versions, in key order.
+    member _.KeysIn(key: ReadOnlyMemory<byte>, rangeEnd: ReadOnlyMemory<byte>) =
+        SecretTable.keysIn key rangeEnd table
+
+    /// The ids of the current and the earlier versions of a key.
+    member _.VersionsOf(key: ReadOnlyMemory<byte>) : Guid seq =
+        (SecretTable.versionsOf key table).Keys
 
     /// The keys that have this version, or had it before.
     member _.HoldersOf(id: Guid) : ReadOnlyMemory<byte> seq =

@@ -25,6 +25,7 @@ let private changes: AuthChange list =
         AuthChange.UserDelete "u"
         AuthChange.UserPassword("u", "")
         AuthChange.UserOwnPassword("u", "old", "new")
+        AuthChange.RoleSet("r", true, RoleOptions.Audits, RoleOptions.ExcludesSecrets)
         AuthChange.UserGrant("u", "r")
         AuthChange.UserRevoke("u", "r")
         AuthChange.RoleAdd "r"
@@ -133,6 +134,12 @@ let commands: Command list =
         Command.Secret(SecretChange.Add([| Text.bytes "k" |], [| version |]))
         Command.Secret(SecretChange.Encrypt [| version |])
         Command.Secret(SecretChange.Clear(Text.bytes "a", Text.bytes "b"))
+        Command.Secret(SecretChange.Destroy(Text.bytes "a", Text.bytes "b"))
+
+        let reader = { User = "u"; Principal = "p" }
+        let known = version.With(SecretFacts.OfNew(reader, 1L, 2L))
+        Command.Secret(SecretChange.Add([| Text.bytes "k" |], [| known |]))
+        Command.Secret(SecretChange.NoteReader(reader, [| version.Id |]))
         Command.TokenEnd(EndedToken("u", "digest", 1_700_000_300L), 1_700_000_000L)
 
         Command.Change(

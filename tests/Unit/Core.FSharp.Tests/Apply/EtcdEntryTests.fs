@@ -86,7 +86,7 @@ let private isTheSame (command: Command) =
     | Command.V2Expire _
     | Command.TokenIssue _
     | Command.TokenEnd _
-    | Command.Auth(AuthChange.UserOwnPassword _)
+    | Command.Auth(AuthChange.UserOwnPassword _ | AuthChange.RoleSet _)
     | Command.Secret _
     | Command.MemberAdd _
     | Command.MemberRemove _

@@ -186,7 +186,7 @@ let private addSecrets (last: string) =
     Command.Secret(SecretChange.Add(keys, [| version 1; version 2 |]))
 
 let private clearSecrets (key: string) (rangeEnd: string) =
-    Command.Secret(SecretChange.Clear(Text.bytes key, Text.bytes rangeEnd))
+    Command.Secret(SecretChange.Destroy(Text.bytes key, Text.bytes rangeEnd))
 
 let private secretCases: Case<Command> list = [
     "the key of a new secret", addSecrets "c", addSecrets "b"
@@ -213,6 +213,8 @@ let private forRoot = [
     Command.Auth AuthChange.Disable
     Command.Secret(SecretChange.UseKey 2UL)
     Command.Secret(SecretChange.Encrypt [||])
+    Command.Secret(SecretChange.NoteReader({ User = "anna"; Principal = "" }, [||]))
+    Command.Auth(AuthChange.RoleSet("r", false, RoleOptions.Audits, RoleOptions.None))
 ]
 
 /// Only members propose these commands.

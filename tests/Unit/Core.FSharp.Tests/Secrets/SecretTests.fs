@@ -13,61 +13,7 @@ open Kv.Core.Secrets
 open Kv.Core.Apply
 open Kv.Core.Rules
 open Kv.Core.Tests.Reference
-
-let private idOf (number: int) =
-    Guid(number, 1s, 2s, Array.zeroCreate<byte> 8)
-
-let private referenceOf (number: int) =
-    Text.ofBytes (ReadOnlyMemory(SecretReference.Of(idOf number)))
-
-let private version (number: int) (dataKey: uint64) =
-    SecretVersion(idOf number, dataKey, Array.create 1_000 (byte dataKey))
-
-let private add (key: string) (number: int) (dataKey: uint64) =
-    Command.Secret(SecretChange.Add([| Text.bytes key |], [| version number dataKey |]))
-
-let private set (key: string) (number: int) =
-    Command.Put(Ask.put key (referenceOf number))
-
-let private clear (key: string) (rangeEnd: string) =
-    Command.Secret(SecretChange.Clear(Text.bytes key, Text.bytes rangeEnd))
-
-let private write (store: TestStore) (key: string) (number: int) =
-    store.Run(add key number store.State.Secrets.DataKey)
-    store.Get<PutReply>(set key number) |> ignore
-
-/// The key "a" has had the versions 1 and 2, at the revisions 2 and 3.
-let private rotated () =
-    let store = TestStore()
-    store.Run Command.EnableChanges
-    store.Run(Command.Secret(SecretChange.UseKey 7UL))
-    write store "a" 1
-    write store "a" 2
-    store
-
-let private versionsIn (store: TestStore) = [
-    for number in 1..9 do
-        if not (isNull (store.State.Secrets.Find(idOf number))) then
-            number
-]
-
-/// Lets anna read and write [b, c), and gives her this permission for "a".
-let private asAnna (store: TestStore) (kind: PermissionKind) (command: Command) : StoreError =
-    for change in
-        [
-            AuthChange.UserAdd("root", "h")
-            AuthChange.UserGrant("root", "root")
-            AuthChange.RoleAdd "r"
-            AuthChange.RoleGrant("r", Permission(PermissionKind.ReadWrite, "b"B, "c"B))
-            AuthChange.RoleGrant("r", Permission(kind, "a"B, [||]))
-            AuthChange.UserAdd("anna", "h")
-            AuthChange.UserGrant("anna", "r")
-            AuthChange.Enable
-        ] do
-        store.Do(Command.Auth change) |> ignore
-
-    let anna = Caller.User("anna", store.State.Auth.Revision)
-    store.ApplyEntry(EntryKind.Normal, CommandCodec.Encode(1UL, command, anna)).Head.Error
+open Kv.Core.Tests.Secrets.SecretSetup
 
 [<Theory>]
 [<InlineData("kv-secret:00112233445566778899aabbccddeeff", true)>]
@@ -109,6 +55,26 @@ let ``a secret can be compared with a reference, but not with a plain value`` ()
     Assert.False(store.Get<TxnReply>(Command.Txn(comparing "")).Succeeded)
     store.Delete("a", "") |> ignore
     Assert.False(store.Get<TxnReply>(Command.Txn(comparing "plain")).Succeeded)
+
+[<Theory>]
+[<InlineData("a", "b", true)>]
+[<InlineData("\000", "\000", true)>]
+[<InlineData("0", "a", false)>]
+[<InlineData("b", "\000", false)>]
+let ``a member refuses to compare a range that has a secret with a plain value``
+    key
+    rangeEnd
+    isRefused
+    =
+    let state = rotated().State
+    let first, last = Text.bytes key, Text.bytes rangeEnd
+
+    let compare =
+        Compare(CompareResult.Equal, CompareTarget.Value, first, last, 0L, Text.bytes "plain")
+
+    let command = Command.Txn(Ask.txn [ compare ] [] [])
+    let struct (error, _) = state.CheckSecrets(Caller.Nobody, command)
+    Assert.Equal(isRefused, state.TouchesSecrets command && error = StoreError.IsSecret)
 
 [<Fact>]
 let ``a batch of puts sees a secret that an earlier put of the batch has written`` () =
@@ -154,54 +120,6 @@ let ``only the current version of a readable secret can be copied`` () =
     Assert.Equal(StoreError.SecretUnavailable, copy PermissionKind.Write 2)
     Assert.Equal(StoreError.SecretUnavailable, copy PermissionKind.ReadWrite 1)
     Assert.Equal(StoreError.SecretUnavailable, copy PermissionKind.ReadWrite 9)
-
-[<Fact>]
-let ``clearing destroys all versions except the current one`` () =
-    let store = rotated ()
-    write store "b" 3
-    write store "b" 4
-    let reply = store.Get<ClearReply>(clear "a" "")
-    Assert.Equal((1, 1), (reply.Keys, reply.Destroyed))
-    Assert.Equal<int>([ 2; 3; 4 ], versionsIn store)
-    Assert.Equal(StoreError.SecretUnavailable, store.Fail(set "a" 1))
-
-    store.Delete("a", "c") |> ignore
-    Assert.Equal(3, store.Get<ClearReply>(clear "a" "\000").Destroyed)
-    Assert.Equal(0L, store.State.Secrets.Bytes)
-
-[<Fact>]
-let ``a cleared version cannot return under the former name of a renamed secret`` () =
-    let store = rotated ()
-
-    let rename = [
-        Operation.Put(Ask.put "b" (referenceOf 2))
-        Operation.Delete(Ask.delete "a" "")
-    ]
-
-    store.Txn [] rename [] |> ignore
-    write store "b" 3
-    store.Get<ClearReply>(clear "b" "") |> ignore
-    Assert.Equal(StoreError.SecretUnavailable, store.Fail(set "a" 2))
-    Assert.Equal(StoreError.SecretUnavailable, store.Fail(set "a" 1))
-
-[<Fact>]
-let ``clearing a secret leaves the history of its copy`` () =
-    let store = rotated ()
-    store.Get<PutReply>(set "b" 2) |> ignore
-    write store "a" 3
-    write store "b" 4
-    store.Get<ClearReply>(clear "a" "") |> ignore
-    Assert.Equal<int>([ 2; 3; 4 ], versionsIn store)
-    store.Get<PutReply>(set "b" 2) |> ignore
-
-[<Fact>]
-let ``clearing a copy leaves the history of a secret that the user may not write`` () =
-    let store = rotated ()
-    store.Get<PutReply>(set "b" 2) |> ignore
-    write store "a" 3
-    store.Delete("b", "") |> ignore
-    Assert.Equal(StoreError.None, asAnna store PermissionKind.Read (clear "b" ""))
-    Assert.Equal<int>([ 1; 2; 3 ], versionsIn store)
 
 [<Fact>]
 let ``a compaction keeps exactly the versions that the history still has`` () =
