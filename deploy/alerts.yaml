@@ -49,6 +49,10 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations: {summary: "{{ $labels.instance }} lacks a data key of its secrets"}
+      - alert: KvSecretsDue
+        expr: max without (instance, pod) (kv_secrets_due) > 0
+        labels: {severity: warning}
+        annotations: {summary: "{{ $value }} secrets are overdue for their rotation, or due within 30 days"}
       - alert: KvAuditLogFailing
         expr: increase(kv_audit_log_dropped_lines_total[15m]) > 0
         labels: {severity: warning}

@@ -67,6 +67,10 @@ public interface IKvClient
     /// <exception cref="KvException">The key is not a secret.</exception>
     Task<KvSecret?> GetSecretAsync(string key, CancellationToken cancellationToken = default);
 
+    /// <summary>Describes the secrets with a prefix, and reads none of their values.</summary>
+    Task<IReadOnlyList<KvSecretInfo>> ListSecretsAsync(
+        string prefix, CancellationToken cancellationToken = default);
+
     /// <summary>Creates or rotates a secret of up to 512 KiB, detaches it from any lease, and returns the
     /// revision of the write. For a lease, a condition or a comment, use a transaction.</summary>
     Task<long> PutSecretAsync(string key, string text, CancellationToken cancellationToken = default);

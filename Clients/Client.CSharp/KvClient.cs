@@ -8,6 +8,7 @@ using Kv.Client.Core.Locks;
 using Kv.Client.Core.Messages;
 using Kv.Client.Core.Secrets;
 using Kv.Client.Core.Tasks;
+using Kv.Client.Core.Text;
 using Kv.Client.Core.Watches;
 using Kv.Client.Transport;
 
@@ -179,6 +180,17 @@ public sealed class KvClient : IKvClient, IAsyncDisposable, IDisposable
         string key, byte[] bytes, CancellationToken cancellationToken = default) =>
         (await Transaction().PutSecret(key, bytes).CommitAsync(cancellationToken).ConfigureAwait(false))
             .Revision;
+
+    /// <inheritdoc/>
+    public async Task<IReadOnlyList<KvSecretInfo>> ListSecretsAsync(
+        string prefix, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(prefix);
+        var range = KeyRanges.OfPrefix(KvText.Encode(prefix));
+        var secrets = await new SecretClient(Core, cancellationToken).ListAsync(range.Key, range.RangeEnd)
+            .ConfigureAwait(false);
+        return secrets.ConvertAll(secret => new KvSecretInfo(secret));
+    }
 
     /// <inheritdoc/>
     public async Task<long> ClearSecretAsync(string key, CancellationToken cancellationToken = default) =>

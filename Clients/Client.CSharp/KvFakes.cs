@@ -23,6 +23,14 @@ public static class KvFakes
             ModRevision = revision,
         });
 
+    /// <summary>Creates the description of a secret that these users have seen.</summary>
+    public static KvSecretInfo SecretInfo(string key, params string[] readers) =>
+        new(new SecretInfo
+        {
+            Key = Ranges.Key(key),
+            Readers = Array.ConvertAll(readers, name => new SecretReader { User = name }),
+        });
+
     /// <summary>Creates the entry of a key that is a secret.</summary>
     public static KvEntry SecretEntry(string key, long revision = 1) =>
         Entry(key, SecretValues.Placeholder, revision);

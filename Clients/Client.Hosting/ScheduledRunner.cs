@@ -90,7 +90,10 @@ internal sealed class ScheduledRunner<TTask>(
         }
         catch (Exception problem)
         {
-            throw new TaskNotStartedException(problem.Message, problem);
+            throw new TaskNotStartedException(problem.Message, problem)
+            {
+                Summary = TaskFailure.Describe(problem),
+            };
         }
     }
 

@@ -14,9 +14,11 @@ internal enum ExitCode
 
 /// <summary>Ends the command with a message and an exit code.</summary>
 internal sealed class CtlException(ExitCode code, string message, Exception? cause = null)
-    : KvException(message, Grpc.Core.StatusCode.Unknown, cause)
+    : KvException(message, Grpc.Core.StatusCode.Unknown, cause), IPlainTaskError
 {
     public ExitCode Code { get; } = code;
+
+    string IPlainTaskError.Summary => Message;
 
     /// <summary>Runs a parser, and reports its <see cref="FormatException"/> as the user's mistake.</summary>
     /// <param name="describe">Builds the message from the parser's reason.</param>

@@ -66,6 +66,8 @@ internal sealed record MetricsReading
 
     public int MissingDataKeys { get; init; }
 
+    public int SecretsDue { get; init; }
+
     public long MissingValueBytes { get; init; }
 
     /// <summary>In seconds.</summary>

@@ -154,6 +154,9 @@ internal sealed class StateMetrics
         Gauge(
             factory, "kv_data_keys_missing", "Data keys that this member needs for its secrets, but lacks.",
             r => r.MissingDataKeys);
+        Gauge(
+            factory, "kv_secrets_due", "Secrets whose rotation is overdue, or due within 30 days.",
+            r => r.SecretsDue);
         Gauge(factory, "kv_value_oldest_pin_seconds", "Age of the oldest reader that keeps value files from being deleted.", r => r.OldestPinAge);
     }
 

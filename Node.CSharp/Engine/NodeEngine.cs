@@ -76,11 +76,14 @@ internal sealed class NodeEngine : IAsyncDisposable
         _membership = new(Context, storage, network, peers, _pipeline, _replication, Leases, _quotas.Members);
         Joins = new(Context, network, peers, _replication, Membership);
         _integrity = new(Context, network, _pipeline, _replication, Transfer, _quotas.Capacities);
-        _secrets = new(Context, storage.DataKeys, network, _replication, Releases, Health, _snapshots.Keeper);
+        _secrets = new(Context, storage, network, _replication, Releases, Health, _snapshots.Keeper);
         Priorities =
             new PrioritySubsystem(Context, network, _pipeline, _replication, Transfer, Health).Members;
         _etcd = new(Context, network, _pipeline, _replication, _membership, _quotas.Members, Hashes);
         _backups = new(Context, storage, _pipeline, _replication, _snapshots.Keeper.Pins);
+        Purge = new(
+            Context, storage.Values, Store, _values, _snapshots.Keeper, _pipeline.Log, _backups.Keeper,
+            PublishAgain);
         PeerHandler = new PeerHandler(
             Context, Store, _pipeline.Mailbox, _membership.Members, _etcd, _pipeline.Log, _pipeline.Guard,
             Roster,
@@ -131,7 +134,7 @@ internal sealed class NodeEngine : IAsyncDisposable
 
     public ValueRepair Values => _values.Repair;
 
-    public ValueCleaner Cleaner => _values.Cleaner;
+    public StoragePurge Purge { get; }
 
     public ValueStatus ValueStatus => _values.Removals.Status;
 
@@ -274,6 +277,7 @@ internal sealed class NodeEngine : IAsyncDisposable
             ValueFileBytes = _storage.Values.Bytes,
             DamagedValues = _storage.Values.DamagedCount,
             MissingDataKeys = _secrets.Monitor.MissingCount,
+            SecretsDue = state.CountSecretsDue(ClusterClock.GetUtcNow().AddDays(30).ToUnixTimeMilliseconds()),
             MissingValueBytes = _values.FileRepair.PendingBytes,
             OldestPinAge = _storage.Values.OldestPinAge.TotalSeconds,
             QuotaBytes = Quota.BindingLimitFor(state),

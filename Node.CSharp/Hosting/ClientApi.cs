@@ -71,7 +71,7 @@ internal static class ClientApi
             .AddSingleton(engine.Secrets)
             .AddSingleton(engine.Quota)
             .AddSingleton(engine.V2History)
-            .AddSingleton(engine.Cleaner)
+            .AddSingleton(engine.Purge)
             .AddSingleton(engine.Health)
             .AddSingleton(engine.Hashes)
             .AddSingleton(engine.EtcdComparison)

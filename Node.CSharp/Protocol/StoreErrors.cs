@@ -61,6 +61,7 @@ internal static class StoreErrors
         StoreError.OutcomeForgotten => ChangeErrors.OutcomeForgotten,
         StoreError.IsSecret or StoreError.SecretUnavailable => SecretErrors.OfPut(error, key: []),
         StoreError.DataKeyChanged => SecretErrors.DataKeyChanged,
+        StoreError.SecretSurvives => SecretErrors.Survives(obstacle: null),
         StoreError.Malformed => new EtcdException(StatusCode.Internal, "etcdserver: malformed log entry"),
         _ => new EtcdException(StatusCode.Unknown, $"etcdserver: store error {(int)error}"),
     };

@@ -38,6 +38,9 @@ internal static class DataDirectory
 
     public static string DataKeys(NodeOptions options) => Path.Combine(options.DataDir, Member, "data-keys");
 
+    /// <summary>The members that must get no data key.</summary>
+    public static string Removed(NodeOptions options) => Path.Combine(options.DataDir, Member, "removed");
+
     public static string Recorder(NodeOptions options) => Path.Combine(options.DataDir, Member, "recorder");
 
     /// <summary>The file in which the system's Kerberos library remembers recent tokens.</summary>

@@ -94,6 +94,21 @@ public sealed class KvTransaction
     internal KvTransaction Update(string key, KvValue value) =>
         Add(new() { Put = new() { Key = Ranges.Key(key), Value = value.PlainFor(key), IgnoreLease = true } });
 
+    /// <summary>Gives the secrets that this transaction has put so far a date for their rotation. The date
+    /// deletes nothing.</summary>
+    /// <exception cref="InvalidOperationException">The transaction has no secret.</exception>
+    public KvTransaction RotateBy(DateTimeOffset date)
+    {
+        ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(date, DateTimeOffset.UnixEpoch);
+        if (_secrets.Count == 0)
+        {
+            throw new InvalidOperationException("Call RotateBy after PutSecret.");
+        }
+
+        _secrets.ForEach(one => one.Secret.RotateBy = date.ToUnixTimeMilliseconds());
+        return this;
+    }
+
     /// <summary>Whether a transaction exceeds etcd's default limits, but has the form of a change.</summary>
     private static bool IsLargeChange(TxnRequest request) =>
         request is { Success: [_, ..], Failure: [] }

@@ -220,6 +220,7 @@ internal sealed class MemberChannel : IMemberLink
             ChangeListRequest list => Send(Rpc.List, list.ToWire(), Wire.ToCore),
             StoreSecretsRequest store => Send(Rpc.StoreSecrets, store.ToWire(), SecretWire.ToCore),
             ReadSecretsRequest read => Send(Rpc.ReadSecrets, read.ToWire(), SecretWire.ToCore),
+            ListSecretsRequest list => Send(Rpc.ListSecrets, list.ToWire(), SecretWire.ToCore),
             ClearSecretsRequest clear => Send(Rpc.ClearSecrets, clear.ToWire(), SecretWire.ToCore),
             ReplaceDataKeyRequest => Send(Rpc.ReplaceDataKey, new(), SecretWire.ToCore),
             SaveDataKeysRequest => Send(Rpc.SaveDataKeys, new(), SecretWire.ToCore),

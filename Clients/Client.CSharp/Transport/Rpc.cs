@@ -33,6 +33,9 @@ internal static class Rpc
     public static Method<Secrets.ReadSecretsRequest, Secrets.ReadSecretsResponse> ReadSecrets =>
         Get(ref field, "kvpb.Secrets", name: "Read");
 
+    public static Method<Secrets.ListSecretsRequest, Secrets.ListSecretsResponse> ListSecrets =>
+        Get(ref field, "kvpb.Secrets", name: "List");
+
     public static Method<Secrets.ClearSecretsRequest, Secrets.ClearSecretsResponse> ClearSecrets =>
         Get(ref field, "kvpb.Secrets", name: "Clear");
 

@@ -52,6 +52,7 @@ internal static class SecurityWire
         Key = entry.Key.ToCore(),
         RangeEnd = entry.RangeEnd.ToCore(),
         IsPartial = entry.IsPartial,
+        ExcludesSecrets = entry.ExcludesSecrets,
     };
 
     private static AuditEntry ToCore(Proto.AuditEntry entry) => new()

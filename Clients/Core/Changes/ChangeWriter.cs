@@ -30,6 +30,9 @@ internal sealed partial class ChangeWriter(ClusterClient client, bool maySplit)
     /// <summary>Whether a revision may exceed the <see cref="WatcherLimit"/>.</summary>
     public bool AllowsLarge { get; init; }
 
+    /// <summary>The new secrets whose placeholders the rows of an intent have.</summary>
+    public PendingSecrets Secrets { get; } = new();
+
     /// <summary>The number of keys that have been written or deleted.</summary>
     public long Written { get; private set; }
 
@@ -105,6 +108,7 @@ internal sealed partial class ChangeWriter(ClusterClient client, bool maySplit)
         for (var (attempt, before) = (1, Written); ; attempt++)
         {
             var change = await PlanAsync(intent, call).ConfigureAwait(false);
+            await Secrets.StoreAsync(new(client, call), change).ConfigureAwait(false);
             try
             {
                 return await WriteAsync(change, call).ConfigureAwait(false);

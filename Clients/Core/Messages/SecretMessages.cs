@@ -25,11 +25,16 @@ internal sealed class NewSecret
     public byte[] Value { get; set; } = [];
 
     public string Type { get; set; } = "";
+
+    /// <summary>Milliseconds since 1970; 0 for no date.</summary>
+    public long RotateBy { get; set; }
 }
 
 internal sealed class StoreSecretsResponse : Response
 {
     public byte[][] References { get; set; } = [];
+
+    public bool HasDates { get; set; }
 }
 
 internal sealed record ReadSecretsRequest : ApiRequest<ReadSecretsResponse>, IConfidential
@@ -67,6 +72,48 @@ internal sealed class StoredSecret
     public bool IsLost { get; set; }
 }
 
+internal sealed record ListSecretsRequest : ApiRequest<ListSecretsResponse>
+{
+    public override Route Route => Route.Repeatable("ListSecrets", "/v3/secrets/list");
+
+    public byte[] Key { get; set; } = [];
+
+    public byte[]? RangeEnd { get; set; }
+
+    public override IEnumerable<string> Subjects() => [KeyBytes.Describe(Key, RangeEnd)];
+}
+
+internal sealed class ListSecretsResponse : Response
+{
+    public SecretInfo[] Secrets { get; set; } = [];
+
+    public bool More { get; set; }
+}
+
+/// <summary>Times are milliseconds since 1970, or 0 if there is none.</summary>
+internal sealed class SecretInfo
+{
+    public byte[] Key { get; set; } = [];
+
+    public long Created { get; set; }
+
+    public SecretReader? Author { get; set; }
+
+    public long RotateBy { get; set; }
+
+    public SecretReader[] Readers { get; set; } = [];
+
+    /// <summary>Why the list of readers may be incomplete; empty if it is complete.</summary>
+    public string Doubt { get; set; } = "";
+}
+
+internal sealed class SecretReader
+{
+    public string User { get; set; } = "";
+
+    public string Principal { get; set; } = "";
+}
+
 internal sealed record ClearSecretsRequest : ApiRequest<ClearSecretsResponse>
 {
     public override Route Route => Route.Once("ClearSecrets", "/v3/secrets/clear");
@@ -101,6 +148,9 @@ internal sealed class ReplaceDataKeyResponse : Response
 
     /// <summary>True if the call has finished an earlier replacement, and has not created a key.</summary>
     public bool IsContinued { get; set; }
+
+    /// <summary>True if an encrypted backup gets the new key.</summary>
+    public bool IsInBackup { get; set; }
 }
 
 internal sealed record SaveDataKeysRequest : ApiRequest<SaveDataKeysResponse>, IConfidential

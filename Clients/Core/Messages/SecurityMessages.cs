@@ -46,6 +46,8 @@ internal sealed class AccessEntry
     public byte[] RangeEnd { get; set; } = [];
 
     public bool IsPartial { get; set; }
+
+    public bool ExcludesSecrets { get; set; }
 }
 
 internal sealed record ChangeOwnPasswordRequest : ApiRequest<Response>, IConfidential

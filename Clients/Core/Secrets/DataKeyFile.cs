@@ -18,6 +18,10 @@ internal static class DataKeyFile
         "This command has finished an earlier replacement, and has created no further key. If the key of "
         + "that replacement may have been stolen, repeat the command.";
 
+    public const string InBackup =
+        "The backup key also opens the new data key. If a stolen machine has the current backup key, "
+        + "change that key, as with Enable-KvBackup -NewKey, and then repeat this command.";
+
     /// <summary>More than the file of a cluster with the maximum number of keys.</summary>
     private const int BytesMax = 1 << 20;
 

@@ -1,5 +1,6 @@
 using Kv.Client.Core.Calls;
 using Kv.Client.Core.Host;
+using Kv.Client.Core.Keys;
 using Kv.Client.Core.Messages;
 using Kv.Client.Core.Text;
 
@@ -54,7 +55,14 @@ internal sealed class SecretClient(ClusterClient client, Call call)
             var batch = BatchOf(secrets, references.Count, secret => secret.Key.Length + secret.Value.Length);
             var bytes = batch.Sum(one => one.Value.Length);
             var request = new StoreSecretsRequest { Secrets = batch };
-            references.AddRange((await SendAsync(request, bytes).ConfigureAwait(false)).References);
+            var stored = await SendAsync(request, bytes).ConfigureAwait(false);
+            if (!stored.HasDates && batch.Any(one => one.RotateBy > 0))
+            {
+                const string Message = "A date for a rotation needs Kv 0.9.0 or later on every member.";
+                throw client.Fail(FailureKind.Unsupported, RpcCode.Unimplemented, Message);
+            }
+
+            references.AddRange(stored.References);
         }
 
         return references;
@@ -120,6 +128,24 @@ internal sealed class SecretClient(ClusterClient client, Call call)
         return byName;
     }
 
+    /// <summary>Describes the current secrets of a range. A folder's result leaves out the output of
+    /// tasks.</summary>
+    public async Task<List<SecretInfo>> ListAsync(byte[] key, byte[]? rangeEnd)
+    {
+        List<SecretInfo> found = [];
+        for (var request = new ListSecretsRequest { Key = key, RangeEnd = rangeEnd }; ;)
+        {
+            var page = await SendAsync(request).ConfigureAwait(false);
+            found.AddRange(page.Secrets.Where(one => rangeEnd is null || !TaskKeys.IsOwn(one.Key)));
+            if (!page.More)
+            {
+                return found;
+            }
+
+            request = request with { Key = [.. page.Secrets.Last().Key, 0] };
+        }
+    }
+
     /// <summary>Destroys all versions but the current ones. A repeated call could destroy a later version,
     /// so it is sent once.</summary>
     public Task<ClearSecretsResponse> ClearAsync(byte[] key, byte[]? rangeEnd) =>
@@ -175,9 +201,10 @@ internal sealed class SecretClient(ClusterClient client, Call call)
         catch (Exception problem) when (problem.IsUnsupported())
         {
             var error = problem.AsFailure()!.LastError;
+            var older = request is ListSecretsRequest ? " or a release of Kv before 0.9.0" : "";
             var message = error?.Has("secrets need") == true
                 ? error.Detail
-                : $"secrets need kvnode on every member, but {error?.Endpoint} runs etcd";
+                : $"secrets need kvnode on every member, but {error?.Endpoint} runs etcd{older}";
             throw client.Fail(FailureKind.Unsupported, RpcCode.Unimplemented, message);
         }
     }

@@ -17,7 +17,7 @@ internal sealed record ReachedMember(string Name, ulong Id, Member Link);
 internal sealed class SecurityClient(ClusterClient client, Call call)
 {
     /// <summary>The name of the user in the only entry of a cluster without authentication.</summary>
-    public const string Anyone = "(anyone)";
+    public const string Anyone = Secrets.SecretReaders.Anyone;
 
     /// <summary>Returns the permissions of all users for a range, or those of the caller.</summary>
     /// <param name="range">Null for the permissions of the caller.</param>

@@ -9,7 +9,11 @@ namespace Kv.Client.Core.Tasks;
 /// <summary>Reports that this machine cannot start the work of a task or the program of a lock, and that
 /// none of it has run.</summary>
 internal sealed class TaskNotStartedException(string message, Exception? cause = null)
-    : Exception(message, cause);
+    : Exception(message, cause)
+{
+    /// <summary>The reason for the record, if the message may quote a password.</summary>
+    public string? Summary { get; init; }
+}
 
 /// <summary>A run that has started. It holds the task's lock until its end is recorded.</summary>
 /// <param name="timeLimit">Null for no limit.</param>
@@ -68,12 +72,13 @@ internal sealed class TaskTurn(
             }
         }
 
-        if (failure is TaskNotStartedException)
+        if (failure is TaskNotStartedException obstacle)
         {
-            await GiveBackAsync(failure.Message, call).ConfigureAwait(false);
+            await GiveBackAsync(obstacle, call).ConfigureAwait(false);
         }
 
-        await FinishAsync(failure?.Message, call.Stop.IsCancellationRequested, call).ConfigureAwait(false);
+        var error = failure is null ? null : TaskFailure.Describe(failure);
+        await FinishAsync(error, call.Stop.IsCancellationRequested, call).ConfigureAwait(false);
         if (failure is not null)
         {
             ExceptionDispatchInfo.Capture(failure).Throw();
@@ -82,7 +87,7 @@ internal sealed class TaskTurn(
 
     /// <summary>Records the end of the run, and releases the lock. Fails if the lock was lost, if the time
     /// limit was exceeded, or if a result could not be recorded.</summary>
-    /// <param name="error">Null if the work has succeeded.</param>
+    /// <param name="error">Null if the work has succeeded. See <see cref="TaskFailure"/>.</param>
     /// <param name="isStopped">Whether the caller has cut the work short.</param>
     public async Task FinishAsync(string? error, bool isStopped, Call call)
     {
@@ -112,14 +117,14 @@ internal sealed class TaskTurn(
     }
 
     /// <summary>Lets another call make this attempt, releases the lock, and always fails.</summary>
-    /// <param name="reason">Why this machine cannot start the work. None of the work may have run.</param>
-    public async Task GiveBackAsync(string reason, Call call)
+    public async Task GiveBackAsync(TaskNotStartedException problem, Call call)
     {
+        var reason = problem.Message;
         var ended = run with
         {
             Outcome = TaskOutcome.NotStarted,
             Attempt = 0,
-            Error = TaskRecordText.Cut(reason),
+            Error = TaskRecordText.Cut(problem.Summary ?? reason),
         };
         var obstacle = await EndAsync(ended, call).ConfigureAwait(false);
         var result = obstacle is null

@@ -15,8 +15,8 @@ internal static class CommandTree
         ("diff", () => new DiffCommand()),
         ("changes", () => new ChangesCommand()),
         ("secret", () => new CommandGroup(
-            "secret", "Writes, reads and clears secrets.", new SecretPutCommand(), new SecretGetCommand(),
-            new SecretClearCommand())),
+            "secret", "Writes, reads, lists and clears secrets.", new SecretPutCommand(),
+            new SecretGetCommand(), new SecretListCommand(), new SecretClearCommand())),
         ("compaction", () => new CompactionCommand()),
         ("lease", () => new CommandGroup(
             "lease", "Manages leases.", new LeaseGrantCommand(), new LeaseRevokeCommand(), new LeaseTimeToLiveCommand(),

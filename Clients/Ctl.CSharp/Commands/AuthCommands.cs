@@ -340,6 +340,7 @@ internal static class RoleReply
     public static Reply Of(string role, AuthRoleGetResponse response) => Reply.Of(response, response.Header, output =>
     {
         output.Line($"Role {role}");
+        output.Lines(response.Options.Select(option => $"Option {option}"));
         output.Line("KV Read:");
         List(output, response.Perm.Where(permission => permission.PermType != Permission.Types.Type.Write));
         output.Line("KV Write:");

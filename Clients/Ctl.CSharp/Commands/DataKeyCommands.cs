@@ -65,6 +65,11 @@ internal sealed class DataKeyReplaceCommand()
             run.Output.Line(DataKeyFile.Continued);
         }
 
+        if (reply.IsInBackup)
+        {
+            run.Output.Line(DataKeyFile.InBackup);
+        }
+
         run.Output.Line(DataKeyFile.Outdated(DataKeyFile.CtlCommand));
     }
 }

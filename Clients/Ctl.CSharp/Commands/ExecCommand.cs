@@ -20,9 +20,12 @@ internal sealed class ExecCommand : CtlCommand
     private readonly Flag<bool> _inheritsLogin =
         Flag.Switch("inherit-login", "Pass the variables with kvctl's password or token on to the program.");
 
+    private readonly Flag<bool> _masks =
+        Flag.Switch("mask", "Hide the secrets in the log of GitHub Actions or Azure Pipelines.");
+
     public ExecCommand()
         : base("exec", "Runs a program with keys as its environment.", "-- <program> [arguments...]") =>
-        Add(_prefix, _separator, _upperCase, _allowed, _inheritsLogin);
+        Add(_prefix, _separator, _upperCase, _allowed, _inheritsLogin, _masks);
 
     public override string Details => """
         With --prefix env/, the key env/DB_HOST becomes the variable DB_HOST, and env/Db/Host becomes
@@ -73,8 +76,20 @@ internal sealed class ExecCommand : CtlCommand
     {
         var allowed = run.Get(_allowed).Split(',', StringSplitOptions.TrimEntries);
         var (separator, isUpperCase) = (run.Get(_separator), run.Get(_upperCase));
+        var masks = run.Get(_masks) ? LogMasks.Find(Environment.GetEnvironmentVariable) : null;
+        Invocation.Require(masks is not null || !run.Get(_masks), $"--mask {LogMasks.Unavailable}");
         using var connection = await run.ConnectAsync();
-        return await SecretClient.RereadAsync(
-            () => new KeyVariables(connection.Core, separator, isUpperCase, allowed).ReadAsync(prefixes));
+        var (values, secrets) = await SecretClient.RereadAsync(async () =>
+        {
+            var variables = new KeyVariables(connection.Core, separator, isUpperCase, allowed);
+            return (await variables.ReadAsync(prefixes), variables.Secrets);
+        });
+        if (masks is not null)
+        {
+            run.Output.Lines(secrets.SelectMany(masks.CommandsFor));
+            run.Output.Flush();
+        }
+
+        return values;
     }
 }

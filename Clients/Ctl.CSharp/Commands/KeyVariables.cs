@@ -29,6 +29,9 @@ internal sealed class KeyVariables(ClusterClient client, string separator, bool 
     private long _revision;
     private long _bytes;
 
+    /// <summary>The texts of the secrets among the variables.</summary>
+    public List<string> Secrets { get; } = [];
+
     /// <summary>Reads all prefixes at one revision. A later prefix wins.</summary>
     /// <exception cref="CtlException">A prefix has no keys, or a key cannot or must not be a
     /// variable.</exception>
@@ -121,6 +124,10 @@ internal sealed class KeyVariables(ClusterClient client, string separator, bool 
             }
 
             _values[name] = value;
+            if (secrets.ContainsKey(key))
+            {
+                Secrets.Add(value);
+            }
         }
     }
 

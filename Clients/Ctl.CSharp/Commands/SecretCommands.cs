@@ -1,3 +1,4 @@
+using Kv.Common.Options;
 using Kv.Common.Protos;
 using Kv.Ctl.CommandLine;
 using Kv.Ctl.Output;
@@ -28,9 +29,12 @@ internal sealed class SecretPutCommand : SecretCommand
     private readonly Flag<string> _lease = PutCommand.LeaseFlag();
     private readonly Flag<string> _comment = ChangesCommand.CommentFlag();
 
+    private readonly Flag<string> _rotateBy =
+        Flag.NonEmptyText("rotate-by", "When to rotate the secret: a date, or days such as 90d.");
+
     public SecretPutCommand()
         : base("put", "Stores a secret from standard input or a prompt.", "[options] <key>") =>
-        Add(_bytes, _lease, _comment);
+        Add(_bytes, _lease, _comment, _rotateBy);
 
     public override IReadOnlyList<OutputFormat> Missing => [OutputFormat.Table];
 
@@ -48,11 +52,28 @@ internal sealed class SecretPutCommand : SecretCommand
             "secret put takes only a key, because other users can see arguments: pass the secret on standard "
             + "input, or type it at the prompt");
         var lease = PutCommand.ParseLease(run.Get(_lease));
+        var rotateBy = run.Get(_rotateBy) is { Length: > 0 } date ? ParseDate(date) : 0;
         var secret = SecretInput.Read(KeyOf(run), run.Get(_bytes));
+        secret.RotateBy = rotateBy;
         using var connection = await run.ConnectAsync();
         var references = await SecretsOf(connection).StoreAsync([secret]);
         var put = new PutRequest { Key = secret.Key.ToWire(), Value = references[0].ToWire(), Lease = lease };
         run.Print(KeyReplies.Of(await connection.WriteAsync(Rpc.Put, put, comment: run.Get(_comment))));
+    }
+
+    /// <summary>Returns milliseconds since 1970.</summary>
+    private static long ParseDate(string text)
+    {
+        if (text is [.. var number, 'd'] && ushort.TryParse(number, out var days))
+        {
+            return DateTimeOffset.UtcNow.AddDays(days).ToUnixTimeMilliseconds();
+        }
+
+        var time = CtlException.Parse(
+            () => TimeText.Parse(text, TimeZoneInfo.Local, "2027-04-01 or 90d"),
+            why => $"invalid --rotate-by \"{text}\": {why}");
+        Invocation.Require(time > DateTimeOffset.UnixEpoch, "--rotate-by must be after 1970");
+        return time.ToUnixTimeMilliseconds();
     }
 }
 

@@ -80,7 +80,7 @@ internal sealed class AccessCommand : SecurityCommand
     public override string Details => """
         Prints the user, the access, the keys and the role of each permission. The last column is
         "part" if the user has that access to only a part of the prefix. With a key, the command
-        needs root. Without a key, it lists your own permissions.
+        needs root or an auditor. Without a key, it lists your own permissions.
         """;
 
     public override async Task RunAsync(Invocation run)
@@ -100,7 +100,8 @@ internal sealed class AccessCommand : SecurityCommand
     private static object[] RowOf(AccessEntry entry) =>
     [
         entry.User,
-        (entry.Reads ? "read" : "") + (entry.Writes ? "write" : ""),
+        (entry.Reads ? "read" : "") + (entry.Writes ? "write" : "")
+            + (entry.ExcludesSecrets ? "-except-secrets" : ""),
         KeyBytes.Show(entry.Key, entry.RangeEnd),
         entry.Role,
         entry.IsPartial ? "part" : "all",
@@ -112,7 +113,7 @@ internal sealed class SettingsCommand()
 {
     public override string Details => """
         Prints the name and the value of each setting, and the members that have this value. The last
-        column is "differs" if the members disagree. The command needs root.
+        column is "differs" if the members disagree. The command needs root or an auditor.
         """;
 
     public override async Task RunAsync(Invocation run)
@@ -148,8 +149,8 @@ internal sealed class AuditCommand : SecurityCommand
     public override string Details => """
         Prints the newest call first: a line for each operation with its time, user, action, keys,
         result and member, separated by tabs. JSON has the whole line of the log for each call.
-        Warnings name the gaps in the logs. The command needs root, and fails if a member could not
-        be searched.
+        Warnings name the gaps in the logs. The command needs root or an auditor, and fails if a
+        member could not be searched.
         """;
 
     public override async Task RunAsync(Invocation run)

@@ -8,6 +8,9 @@ internal enum AccessRule
 
     User,
 
+    /// <summary>Root, and the users with a role that audits.</summary>
+    Audit,
+
     Root,
 
     /// <summary>Depends on the request: the handler, or the store when it applies the command, checks the caller's permissions.

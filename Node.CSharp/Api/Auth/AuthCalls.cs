@@ -129,7 +129,7 @@ internal sealed class AuthCalls(
 
     public async ValueTask<AuthUserListResponse> UserListAsync(AuthUserListRequest request, Caller caller, CallToken token)
     {
-        var state = await ReadAsync(auth => auth.CheckRoot(caller), token);
+        var state = await ReadAsync(auth => auth.CheckAudit(caller), token);
         var response = new AuthUserListResponse { Header = headers.At(state.Revision) };
         response.Users.Add(state.Auth.Users.Select(user => user.Name));
         return response;
@@ -194,6 +194,7 @@ internal sealed class AuthCalls(
             return response;
         }
 
+        response.Options.Add(RoleOptionNames.Of(role.Options));
         foreach (var permission in role.Permissions)
         {
             response.Perm.Add(new Common.Protos.Permission
@@ -209,7 +210,7 @@ internal sealed class AuthCalls(
 
     public async ValueTask<AuthRoleListResponse> RoleListAsync(AuthRoleListRequest request, Caller caller, CallToken token)
     {
-        var state = await ReadAsync(auth => auth.CheckRoot(caller), token);
+        var state = await ReadAsync(auth => auth.CheckAudit(caller), token);
         var response = new AuthRoleListResponse { Header = headers.At(state.Revision) };
         response.Roles.Add(state.Auth.Roles.Select(role => role.Name));
         return response;

@@ -264,8 +264,10 @@ internal sealed class RpcGate(
     {
         AccessRule.User => store.DemandAsync(state => state.Auth.CheckUser(caller), token),
         // A newer state than that of the login may have given the user the root role.
-        AccessRule.Root when !caller.IsNobody && IdentityLogins.IsLogin(origin.Token)
-            && identities?.Kerberos.AllowsRoot(origin.Token!) != true => throw EtcdErrors.PermissionDenied,
+        AccessRule.Root when IsLimitedLogin(origin, caller) => throw EtcdErrors.PermissionDenied,
+        AccessRule.Audit when IsLimitedLogin(origin, caller) => store.DemandAsync(
+            state => state.Auth.IsAuditor(caller) ? StoreError.None : StoreError.PermissionDenied, token),
+        AccessRule.Audit => store.DemandAsync(state => state.Auth.CheckAudit(caller), token),
         AccessRule.Root => store.DemandAsync(state => state.Auth.CheckRoot(caller), token),
         _ => ValueTask.CompletedTask,
     };
@@ -278,6 +280,11 @@ internal sealed class RpcGate(
             node.OnFault(error);
         }
     }
+
+    /// <summary>True for the login of a pipeline or a domain account that may not act as root.</summary>
+    private bool IsLimitedLogin(CallOrigin origin, Caller caller) =>
+        !caller.IsNobody && IdentityLogins.IsLogin(origin.Token)
+        && identities?.Kerberos.AllowsRoot(origin.Token!) != true;
 
     private ValueTask<Caller> AcceptAsync(
         Caller caller, string text, CallOrigin origin, CancellationToken token) =>

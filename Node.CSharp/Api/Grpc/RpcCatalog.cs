@@ -121,6 +121,10 @@ internal sealed class RpcCatalog(
     public UnaryRpc<ReadSecretsRequest, ReadSecretsResponse> ReadSecrets { get; } = new(
         gate, new(SecretsName, "Read", AccessRule.Content, "/v3/secrets/read"), secrets.ReadAsync);
 
+    public UnaryRpc<ListSecretsRequest, ListSecretsResponse> ListSecrets { get; } = new(
+        gate, new(SecretsName, "List", AccessRule.Content, "/v3/secrets/list") { IsRead = true },
+        secrets.ListAsync);
+
     public UnaryRpc<ClearSecretsRequest, ClearSecretsResponse> ClearSecrets { get; } = new(
         gate, new(SecretsName, "Clear", AccessRule.Content, "/v3/secrets/clear"), secrets.ClearAsync);
 
@@ -133,7 +137,7 @@ internal sealed class RpcCatalog(
         secrets.SaveDataKeysAsync);
 
     public UnaryRpc<ListAccessRequest, ListAccessResponse> ListAccess { get; } = new(
-        gate, new(SecurityName, "ListAccess", AccessRule.Root, "/v3/security/access") { IsRead = true },
+        gate, new(SecurityName, "ListAccess", AccessRule.Audit, "/v3/security/access") { IsRead = true },
         security.ListAccessAsync);
 
     public UnaryRpc<ListOwnAccessRequest, ListAccessResponse> ListOwnAccess { get; } = new(
@@ -141,16 +145,19 @@ internal sealed class RpcCatalog(
         new(SecurityName, "ListOwnAccess", AccessRule.User, "/v3/security/access/own") { IsRead = true },
         security.ListOwnAccessAsync);
 
+    public UnaryRpc<SetRoleRequest, SetRoleResponse> SetRole { get; } = new(
+        gate, new(SecurityName, "SetRole", AccessRule.Root, "/v3/security/role"), security.SetRoleAsync);
+
     public UnaryRpc<ChangeOwnPasswordRequest, ChangeOwnPasswordResponse> ChangeOwnPassword { get; } = new(
         gate, new(SecurityName, "ChangeOwnPassword", AccessRule.User, "/v3/security/password"),
         security.ChangeOwnPasswordAsync);
 
     public UnaryRpc<SearchAuditRequest, SearchAuditResponse> SearchAudit { get; } = new(
-        gate, new(SecurityName, "SearchAudit", AccessRule.Root, "/v3/security/audit") { IsRead = true },
-        audit.SearchAsync, static _ => true);
+        gate, new(SecurityName, "SearchAudit", AccessRule.Audit, "/v3/security/audit") { IsRead = true },
+        audit.SearchAsync, static request => request.RangeEnd.IsEmpty);
 
     public UnaryRpc<ListSettingsRequest, ListSettingsResponse> ListSettings { get; } = new(
-        gate, new(SecurityName, "ListSettings", AccessRule.Root, "/v3/security/settings") { IsRead = true },
+        gate, new(SecurityName, "ListSettings", AccessRule.Audit, "/v3/security/settings") { IsRead = true },
         security.ListSettingsAsync, static _ => true);
 
     public UnaryRpc<LeaseGrantRequest, LeaseGrantResponse> LeaseGrant { get; } = new(
@@ -221,7 +228,8 @@ internal sealed class RpcCatalog(
         gate, new(AuthName, "UserGet", AccessRule.Content, "/v3/auth/user/get") { IsRead = true }, auth.UserGetAsync);
 
     public UnaryRpc<AuthUserListRequest, AuthUserListResponse> UserList { get; } = new(
-        gate, new(AuthName, "UserList", AccessRule.Root, "/v3/auth/user/list") { IsRead = true }, auth.UserListAsync);
+        gate, new(AuthName, "UserList", AccessRule.Audit, "/v3/auth/user/list") { IsRead = true },
+        auth.UserListAsync);
 
     public UnaryRpc<AuthUserDeleteRequest, AuthUserDeleteResponse> UserDelete { get; } = new(
         gate, new(AuthName, "UserDelete", AccessRule.Root, "/v3/auth/user/delete"), auth.UserDeleteAsync);
@@ -242,7 +250,8 @@ internal sealed class RpcCatalog(
         gate, new(AuthName, "RoleGet", AccessRule.Content, "/v3/auth/role/get") { IsRead = true }, auth.RoleGetAsync);
 
     public UnaryRpc<AuthRoleListRequest, AuthRoleListResponse> RoleList { get; } = new(
-        gate, new(AuthName, "RoleList", AccessRule.Root, "/v3/auth/role/list") { IsRead = true }, auth.RoleListAsync);
+        gate, new(AuthName, "RoleList", AccessRule.Audit, "/v3/auth/role/list") { IsRead = true },
+        auth.RoleListAsync);
 
     public UnaryRpc<AuthRoleDeleteRequest, AuthRoleDeleteResponse> RoleDelete { get; } = new(
         gate, new(AuthName, "RoleDelete", AccessRule.Root, "/v3/auth/role/delete"), auth.RoleDeleteAsync);

@@ -167,7 +167,7 @@ internal sealed class StreamScope(RpcGate gate, LeaderMonitor leader, string typ
             gate.Check(origin, servedByLearner, info.IsServedByFenced, requiresLeader);
             using var watching = requiresLeader ? leader.Watch(lost) : null;
             var identity = new CallIdentity(gate, log?.Origin ?? origin, log is null ? null : log.Write);
-            if (gate.IsAuthEnabled && _rule is AccessRule.User or AccessRule.Root)
+            if (gate.IsAuthEnabled && _rule is not (AccessRule.Open or AccessRule.Content))
             {
                 await gate.DemandAsync(origin, _rule, await identity.IdentifyAsync(token), token);
             }

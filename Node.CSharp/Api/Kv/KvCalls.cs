@@ -189,7 +189,11 @@ internal sealed class KvCalls(ReplicatedStore store, NodeContext node, ResponseH
     /// <summary>Checks permissions against the users in the same state that is read.</summary>
     private static RangeReply Read(StoreState state, Mvcc.RangeRequest range, Caller caller)
     {
-        StoreErrors.ThrowIfAny(state.Auth.CheckRead(caller, range.Key, range.RangeEnd));
+        // An auditor's commands count keys, to notice a mistyped name.
+        var refusal = range.CountOnly
+            ? state.Auth.CheckList(caller, range.Key, range.RangeEnd)
+            : state.Auth.CheckRead(caller, range.Key, range.RangeEnd);
+        StoreErrors.ThrowIfAny(refusal);
         var (error, reply) = state.Range(range);
         StoreErrors.ThrowIfAny(error);
         return reply;

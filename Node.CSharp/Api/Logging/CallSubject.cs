@@ -66,6 +66,9 @@ internal static class CallSubject
             case ReadSecretsRequest secrets:
                 SecretSubject.Write(json, secrets, response as ReadSecretsResponse);
                 break;
+            case ListSecretsRequest list:
+                WriteRange(json, list.Key, list.RangeEnd);
+                break;
             case ClearSecretsRequest clear:
                 WriteRange(json, clear.Key, clear.RangeEnd);
                 json.WriteNumber("destroyed", (response as ClearSecretsResponse)?.Destroyed ?? 0);
@@ -214,6 +217,11 @@ internal static class CallSubject
                 break;
             case AuthRoleAddRequest role:
                 WriteNames(json, null, role.Name);
+                break;
+            case SetRoleRequest role:
+                WriteNames(json, null, role.Role);
+                WriteText(json, "enable", string.Join(' ', role.Enable));
+                WriteText(json, "disable", string.Join(' ', role.Disable));
                 break;
             case AuthRoleGetRequest role:
                 WriteNames(json, null, role.Role);

@@ -2,6 +2,7 @@ using System.Text.Json;
 using Google.Protobuf;
 using Kv.Common.Protos;
 using Kv.Common.Protos.Changes;
+using Kv.Common.Protos.Elections;
 using Kv.Common.Protos.Secrets;
 using Kv.Core.Secrets;
 using Kv.Node.Api.Secrets;
@@ -56,6 +57,8 @@ internal static class SecretSubject
     private static IEnumerable<PutRequest> PutsOf(IMessage? request) => request switch
     {
         PutRequest put => [put],
+        CampaignRequest campaign => [new() { Key = campaign.Name, Value = campaign.Value }],
+        ProclaimRequest { Leader: { } leader } claim => [new() { Key = leader.Key, Value = claim.Value }],
         ApplyRequest { CheckOnly: false } change => PutsOf(change.Txn),
         TxnRequest txn => txn.Success.Concat(txn.Failure)
             .SelectMany(operation => PutsOf(operation.RequestPut ?? (IMessage?)operation.RequestTxn)),

@@ -22,7 +22,7 @@ namespace Kv.Node.Api.Maintenance;
 /// <summary>Handles the Maintenance service for gRPC and JSON. Methods throw <see cref="EtcdException"/>.</summary>
 internal sealed class MaintenanceCalls(
     ReplicatedStore store, RaftLoop loop, Leadership leadership, LeadershipTransfer transfer, StoreQuota quota, KeySpaceHashes hashes,
-    EtcdComparison comparison, ValueCleaner cleaner, HealthMonitor health, ResponseHeaders headers,
+    EtcdComparison comparison, StoragePurge purge, HealthMonitor health, ResponseHeaders headers,
     NodeContext node, ClusterClock clock, RevisionTimes times)
 {
     private const int AlarmsMax = 1_000;
@@ -132,14 +132,14 @@ internal sealed class MaintenanceCalls(
         return new(new HashResponse { Header = headers.At(state.Revision), Hash = hash });
     }
 
-    /// <summary>Starts to reclaim the unused space in the files with large values. As in etcd, the response has no
-    /// header.</summary>
-    public ValueTask<DefragmentResponse> DefragmentAsync(DefragmentRequest request, Caller caller, CallToken token)
+    /// <summary>Replaces the files with deleted data. As in etcd, the response has no header.</summary>
+    public async ValueTask<DefragmentResponse> DefragmentAsync(
+        DefragmentRequest request, Caller caller, CallToken token)
     {
         var started = Stopwatch.GetTimestamp();
-        cleaner.Defragment();
+        await purge.RunAsync(token);
         MaintenanceMetrics.CountDefragment(started);
-        return new(new DefragmentResponse());
+        return new();
     }
 
     public async ValueTask<AlarmResponse> AlarmAsync(AlarmRequest request, Caller caller, CallToken token)

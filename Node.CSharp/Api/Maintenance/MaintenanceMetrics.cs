@@ -17,7 +17,7 @@ internal static class MaintenanceMetrics
 
     private static readonly Histogram DefragmentSeconds = Metrics.CreateHistogram(
         "etcd_disk_backend_defrag_duration_seconds",
-        "Latency of Defragment, without its work in the background.",
+        "Latency of Defragment.",
         new HistogramConfiguration { Buckets = Histogram.ExponentialBuckets(0.1, 2, 13) });
 
     private static readonly Gauge OpenReads = Metrics.CreateGauge(

@@ -36,12 +36,13 @@ internal sealed class SecretCalls(
         var keys = KeysOf([.. request.Secrets.Select(secret => secret.Key)]);
         var contents = request.Secrets.Select(ContentOf).ToArray();
         // Only a caller with permission may cause the creation of the data key.
-        await store.DemandAsync(state => Check(state, caller, keys, state.Auth.CheckWrite), token);
+        await store.DemandAsync(state => Check(state, caller, keys, state.Auth.CheckSecretWrite), token);
         var ids = keys.Length > 0 ? await keeper.AddAsync(keys, contents, caller, token) : [];
         return new()
         {
             Header = headers.At(store.State.Revision),
             References = { ids.Select(id => UnsafeByteOperations.UnsafeWrap(SecretReference.Of(id))) },
+            HasDates = Array.Exists(contents, content => content.RotateBy > 0),
         };
     }
 
@@ -54,24 +55,34 @@ internal sealed class SecretCalls(
             page => ResponseSize.Of(page.Found.Count, page.Bytes),
             (page, _) =>
                 new() { Header = headers.At(page.Revision), Secrets = { page.Found.Select(Decrypt) } },
-            () => new(Find(keys, caller)));
-        return await loader.RespondAsync(Find(keys, caller), plan, token);
+            FindAndNoteAsync);
+        return await loader.RespondAsync(await FindAndNoteAsync(), plan, token);
+
+        async ValueTask<Page> FindAndNoteAsync()
+        {
+            var state = store.State;
+            var page = Find(state, keys, caller);
+            var versions = page.Found.Select(one => one.Version).OfType<SecretVersion>();
+            await keeper.NoteReaderAsync(state, versions.Where(one => one.DataKey != 0), caller, token);
+            return page;
+        }
+    }
+
+    public async ValueTask<ListSecretsResponse> ListAsync(
+        ListSecretsRequest request, Caller caller, CallToken token)
+    {
+        var (key, end) = (KeysOf([request.Key])[0], request.RangeEnd.Memory);
+        var state = await store.ReadAsync(token);
+        StoreErrors.ThrowIfAny(state.Auth.CheckList(caller, key, end));
+        var page = SecretList.ReadPage(state, key, end, state.Auth.CheckAudit(caller) == StoreError.None);
+        page.Header = headers.At(state.Revision);
+        return page;
     }
 
     public async ValueTask<ClearSecretsResponse> ClearAsync(
         ClearSecretsRequest request, Caller caller, CallToken token)
     {
-        var key = KeysOf([request.Key])[0];
-        var command = Command.NewSecret(SecretChange.NewClear(key, request.RangeEnd.Memory));
-        var state = await store.ReadAsync(token);
-        if (!state.Secrets.IsEnabled)
-        {
-            // An etcd member could not decode the command.
-            StoreErrors.ThrowIfAny(state.Check(caller, command));
-            return new() { Header = headers.At(state.Revision) };
-        }
-
-        var reply = (await store.ProposeAsync(command, caller, token)).ReplyOrThrow<ClearReply>();
+        var reply = await keeper.ClearAsync(KeysOf([request.Key])[0], request.RangeEnd.Memory, caller, token);
         return new() { Header = headers.At(reply.Revision), Destroyed = reply.Destroyed, Keys = reply.Keys };
     }
 
@@ -85,6 +96,7 @@ internal sealed class SecretCalls(
             DataKey = DataKeyText.NameOf(replacement.DataKey),
             Versions = replacement.Versions,
             IsContinued = replacement.IsContinued,
+            IsInBackup = keeper.HasKeysInBackup,
         };
     }
 
@@ -117,9 +129,14 @@ internal sealed class SecretCalls(
             throw SecretErrors.TooLarge("the secret", $"{ValueBytesMax >> 10} KiB");
         }
 
+        if (secret.RotateBy < 0 || secret.RotateBy > DateTimeOffset.MaxValue.ToUnixTimeMilliseconds())
+        {
+            throw SecretErrors.InvalidDate;
+        }
+
         return Encoding.UTF8.GetByteCount(secret.Type) > TypeBytesMax
             ? throw SecretErrors.TooLarge("the type of the secret", $"{TypeBytesMax} bytes")
-            : new(secret.Value.Memory, secret.Type);
+            : new(secret.Value.Memory, secret.Type) { RotateBy = secret.RotateBy };
     }
 
     private static StoreError Check(
@@ -130,9 +147,8 @@ internal sealed class SecretCalls(
             .FirstOrDefault(error => error != StoreError.None);
 
     /// <summary>Checks permissions against the users in the same state that is read.</summary>
-    private Page Find(ReadOnlyMemory<byte>[] keys, Caller caller)
+    private static Page Find(StoreState state, ReadOnlyMemory<byte>[] keys, Caller caller)
     {
-        var state = store.State;
         StoreErrors.ThrowIfAny(Check(state, caller, keys, state.Auth.CheckRead));
         List<Found> found = [];
         var bytes = 0L;
@@ -140,6 +156,11 @@ internal sealed class SecretCalls(
         {
             var row = state.Get(key, 0);
             var version = state.Secrets.Find(SecretReference.IdIn(row));
+            if (version is not null)
+            {
+                StoreErrors.ThrowIfAny(state.Auth.CheckSecretRead(caller, key, default));
+            }
+
             found.Add(new(key, row, version));
             bytes += version?.Cipher.Length ?? 0;
         }

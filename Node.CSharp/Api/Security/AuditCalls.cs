@@ -5,6 +5,7 @@ using Kv.Core.Auth;
 using Kv.Node.Api.Logging;
 using Kv.Node.Api.Responses;
 using Kv.Node.Diagnostics;
+using Kv.Node.Engine.Replication;
 using Kv.Node.Platform;
 using Kv.Node.Platform.Threads;
 using Kv.Node.Protocol;
@@ -12,7 +13,7 @@ using Kv.Node.Protocol;
 namespace Kv.Node.Api.Security;
 
 /// <summary>Searches this member's audit log. Methods throw <see cref="EtcdException"/>.</summary>
-internal sealed class AuditCalls(CallLog calls, ResponseHeaders headers) : IDisposable
+internal sealed class AuditCalls(CallLog calls, ReplicatedStore store, ResponseHeaders headers) : IDisposable
 {
     private const int WaitingMax = 32;
 
@@ -31,9 +32,13 @@ internal sealed class AuditCalls(CallLog calls, ResponseHeaders headers) : IDisp
         }
 
         var position = PositionOf(request.Cursor);
+        var secrets = store.State.Secrets;
+        var versions = secrets.KeysIn(request.Key.Memory, request.RangeEnd.Memory)
+            .SelectMany(secrets.VersionsOf);
         var filter = new AuditFilter(request, position, calls.IncludesReads)
         {
             FirstWatch = calls.FirstWatch,
+            Versions = [.. versions.Select(id => id.ToString("N"))],
         };
         if (request.Cursor.IsEmpty && !await TryFlushAsync(log, token))
         {

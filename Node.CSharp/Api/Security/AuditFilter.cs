@@ -31,6 +31,10 @@ internal sealed class AuditFilter(SearchAuditRequest search, AuditPosition posit
     /// <inheritdoc cref="Logging.CallLog.FirstWatch"/>
     public long FirstWatch { get; init; }
 
+    /// <summary>The ids of the versions of the secrets that are searched. Their reads match under any
+    /// name.</summary>
+    public HashSet<string> Versions { get; init; } = [];
+
     /// <summary>True if all further lines are older than the period of the search.</summary>
     public bool HasLeftPeriod => _earlierBytes >= EarlierBytesMax;
 
@@ -165,6 +169,7 @@ internal sealed class AuditFilter(SearchAuditRequest search, AuditPosition posit
 
     private bool HasKey(AuditOperation operation) =>
         _key.Length == 0
+        || Versions.Contains(operation.Secret)
         || (operation is not { Key.IsEmpty: true, RangeEnd.IsEmpty: true }
             && KeyBytes.Overlap(_key, _rangeEnd, operation.Key.ToCore(), operation.RangeEnd.ToCore()));
 

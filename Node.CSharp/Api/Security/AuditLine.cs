@@ -38,6 +38,8 @@ internal class AuditKeys
 
     public bool CountOnly { get; set; }
 
+    public string? Secret { get; set; }
+
     /// <summary>A key that the log has cut stands for all keys with the same beginning.</summary>
     public AuditOperation As(string action)
     {
@@ -58,6 +60,7 @@ internal class AuditKeys
             Key = UnsafeByteOperations.UnsafeWrap(key),
             RangeEnd = UnsafeByteOperations.UnsafeWrap(end),
             ReadRevision = ReadRevision,
+            Secret = action == "ReadSecret" ? Secret ?? "" : "",
         };
     }
 }
@@ -184,6 +187,7 @@ internal sealed partial class AuditLine : AuditKeys
         "etcdserverpb.KV/DeleteRange" => "Delete",
         "etcdserverpb.KV/Range" or "etcdserverpb.KV/RangeStream" or "kvpb.Changes/List" => "Read",
         "kvpb.Secrets/Read" => "ReadSecret",
+        "kvpb.Secrets/List" => "ListSecrets",
         "kvpb.Secrets/Store" => "StoreSecret",
         "kvpb.Secrets/Clear" => "ClearSecret",
         // The v2 API logs a method and a path.

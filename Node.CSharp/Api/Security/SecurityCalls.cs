@@ -22,7 +22,7 @@ internal sealed class SecurityCalls(
     ReplicatedStore store, ResponseHeaders headers, NodeOptions options, Passwords passwords,
     PasswordLogins logins, ReleaseGate releases)
 {
-    private static readonly Permission Everything = new(PermissionKind.ReadWrite, [0], [0]);
+    private static readonly Role Root = new(Names.RootRole, [new(PermissionKind.ReadWrite, [0], [0])]);
 
     public async ValueTask<ListAccessResponse> ListAccessAsync(
         ListAccessRequest request, Caller caller, CallToken token)
@@ -31,7 +31,7 @@ internal sealed class SecurityCalls(
         var end = request.RangeEnd.ToByteArray();
         var state = await store.ReadAsync(token);
         var auth = state.Auth;
-        StoreErrors.ThrowIfAny(auth.CheckRoot(caller));
+        StoreErrors.ThrowIfAny(auth.CheckAudit(caller));
         var response = Respond(state, caller);
         foreach (var user in auth.IsEnabled ? auth.Users : [])
         {
@@ -66,6 +66,26 @@ internal sealed class SecurityCalls(
         }
 
         return response;
+    }
+
+    public async ValueTask<SetRoleResponse> SetRoleAsync(
+        SetRoleRequest request, Caller caller, CallToken token)
+    {
+        var enable = RoleOptionNames.Parse(request.Enable);
+        var disable = RoleOptionNames.Parse(request.Disable);
+        Require((enable & disable) == 0, "an option cannot be both enabled and disabled");
+        Require(request.Role != Names.RootRole, "the role root may do everything, and has no options");
+        if (await releases.FindObstacleAsync(ReleaseRules.FirstRecorded, token) is { } obstacle)
+        {
+            throw new EtcdException(
+                StatusCode.FailedPrecondition,
+                $"auth: a role cannot exclude secrets or be an auditor while {obstacle}");
+        }
+
+        var change = AuthChange.NewRoleSet(request.Role, request.IsNew, enable, disable);
+        var cost = store.State.Auth.GrowthOf(change);
+        var outcome = await store.ProposeAsync(Command.NewAuth(change), caller, cost, token);
+        return new() { Header = headers.At(outcome.ReplyOrThrow<Reply>().Revision) };
     }
 
     public async ValueTask<ChangeOwnPasswordResponse> ChangeOwnPasswordAsync(
@@ -122,16 +142,18 @@ internal sealed class SecurityCalls(
         }
     }
 
-    private static IEnumerable<(string Role, Permission Permission)> PermissionsOf(
+    private static IEnumerable<(Role Role, Permission Permission)> PermissionsOf(
         User user, AuthState auth) =>
-        from role in user.Roles
-        from permission in role == Names.RootRole ? [Everything] : auth.FindRole(role)?.Permissions ?? []
+        from name in user.Roles
+        let role = name == Names.RootRole ? Root : auth.FindRole(name)
+        from permission in role?.Permissions ?? []
         select (role, permission);
 
-    private static AccessEntry EntryOf(User user, string role, Permission permission) => new()
+    private static AccessEntry EntryOf(User user, Role role, Permission permission) => new()
     {
         User = user.Name,
-        Role = role,
+        Role = role.Name,
+        ExcludesSecrets = role.ExcludesSecrets,
         Reads = permission.Kind != PermissionKind.Write,
         Writes = permission.Kind != PermissionKind.Read,
         Key = UnsafeByteOperations.UnsafeWrap(permission.Key),

@@ -29,7 +29,7 @@ internal sealed class ChangeRun : IDisposable
     private readonly Call _call;
     private readonly ClusterClient _client;
     private readonly ChangeWriter _writer;
-    private readonly OrderedSecrets _secrets = new();
+    private readonly PendingSecrets _secrets = new();
 
     public ChangeRun(LocalLink link, ChangeOrder order, CancellationToken stop)
     {
@@ -210,7 +210,7 @@ internal sealed class ChangeRun : IDisposable
         {
             null => null,
             var earlier when _order.IsEarlierValue => new KeyValue { Key = key, Value = earlier },
-            var typed => _secrets.RowOf(key, typed, _order.SecretType),
+            var typed => RowOf(key, typed, _order.SecretType),
         };
         after?.Lease = _order.Lease;
         // The editor writes what an ordinary put could write.
@@ -256,7 +256,7 @@ internal sealed class ChangeRun : IDisposable
     private List<KeyValue> ReadRows()
     {
         var rows = (_order.Rows ?? [])
-            .Select(row => _secrets.RowOf(Required(row?.Key), row!.Value ?? [], row.SecretType)).ToList();
+            .Select(row => RowOf(Required(row?.Key), row!.Value ?? [], row.SecretType)).ToList();
         var bytes = rows.Sum(row => (long)row.Key.Length + row.Value.Length);
         return KeyChange.ExceededLimit(rows.Count, bytes) is { } limit
             ? throw ChangeCall.TooLarge(_client, limit)
@@ -267,4 +267,21 @@ internal sealed class ChangeRun : IDisposable
 
     private Exception Invalid(string message) =>
         _client.Fail(FailureKind.Refused, RpcCode.InvalidArgument, message);
+
+    /// <param name="secretType">Null for a plain value.</param>
+    private KeyValue RowOf(byte[] key, byte[] value, string? secretType)
+    {
+        if (secretType is not null)
+        {
+            return _secrets.RowOf(new() { Key = key, Value = value, Type = secretType });
+        }
+
+        if (SecretValues.IsReference(value))
+        {
+            var refusal = SecretValues.ReferenceRefusal(key);
+            throw new ChangeException(new(FailureKind.Invalid, RpcCode.InvalidArgument, refusal));
+        }
+
+        return new() { Key = key, Value = value };
+    }
 }

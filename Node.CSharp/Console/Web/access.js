@@ -22,7 +22,8 @@ async function showAccess(range, signal) {
   const { entries = [] } = await call('/v3/security/access', range, signal);
   const rows = entries.map(entry => [
     labelled(fromText(entry.user)),
-    [entry.reads && 'read', entry.writes && 'write'].filter(Boolean).join(' and ') + (entry.is_partial ? ' some of the keys' : ''),
+    [entry.reads && 'read', entry.writes && 'write'].filter(Boolean).join(' and ') + (entry.is_partial ? ' some of the keys' : '')
+      + (entry.excludes_secrets ? ', except secrets' : ''),
     labelled(fromText(entry.role)),
     showInterval(entry),
   ]);

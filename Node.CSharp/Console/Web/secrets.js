@@ -6,6 +6,7 @@ import { label } from './bytes.js';
 import { explain, proposeChange } from './change.js';
 import { clearSecretLines } from './commands.js';
 import { fill, make, showCount } from './dom.js';
+import { showReaders } from './secretreaders.js';
 import { showContent } from './value.js';
 
 async function readStored(key, signal) {
@@ -39,11 +40,13 @@ export async function readSecret(row, signal) {
 /** Shows the current version of a secret, with a button that reveals its text. */
 export function showSecret(row, signal, facts) {
   const content = make('div');
+  const readers = make('div');
   const button = make('button', { type: 'button', onclick: toggle }, 'Reveal');
   /** Ends the shown text; null while it is hidden. */
   let revealed = null;
   hide();
-  return make('div', null, make('div', { class: 'about' }, facts, button), content);
+  showReaders(readers, row.key, signal);
+  return make('div', null, make('div', { class: 'about' }, facts, button), content, readers);
 
   function hide() {
     revealed?.abort();
@@ -65,6 +68,7 @@ export function showSecret(row, signal, facts) {
       .then(bytes => showContent(bytes, ended), error => make('p', { class: 'fault' }, explain(error)));
     if (!ended.aborted) {
       fill(content, shown);
+      showReaders(readers, row.key, signal);
     }
   }
 }

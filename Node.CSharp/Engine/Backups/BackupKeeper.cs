@@ -56,6 +56,7 @@ internal sealed class BackupKeeper : IDisposable
     private bool _isUploading;
     private long _uploadedAt;
     private long _advancedAt;
+    private long _hurriedAt;
     private int _missed;
     private int _unanswered;
     private BackupReport _report;
@@ -128,6 +129,23 @@ internal sealed class BackupKeeper : IDisposable
     /// leader is gone by the time of the upload.</summary>
     private bool IsTiming => _isUploading && !_leadership.IsHere && (_peers.LacksLeaderTimes || _writer.IsSkewed || _failures.Problem.Length > 0);
 
+    private bool IsHurried =>
+        Volatile.Read(ref _hurriedAt) is > 0 and var at && _node.Clock.GetElapsedTime(at) < AskInterval;
+
+    /// <summary>Starts the next rounds early, because someone waits for the release of the log.</summary>
+    public void Hurry() => Volatile.Write(ref _hurriedAt, _node.Clock.GetTimestamp());
+
+    /// <summary>Serves the request of another member.</summary>
+    public BackupReport? Serve(BackupQuery query)
+    {
+        if (query.IsUrgent && _isUploading)
+        {
+            Hurry();
+        }
+
+        return ReportTo(query.TimesAfter);
+    }
+
     /// <summary>Reports the progress to another member.</summary>
     /// <param name="after">The index after which it needs the times of entries; null for none.</param>
     /// <returns>Null if the name of the backup is unreadable. An empty name would mean that the cluster has no backup.</returns>
@@ -141,8 +159,9 @@ internal sealed class BackupKeeper : IDisposable
     /// <summary>Starts the next upload if it is due. Called every second.</summary>
     public void Check() => _barrier.Run(() =>
     {
+        var interval = _isUploading ? _node.Options.BackupUploadInterval : AskInterval;
         if (!_finishing.IsCancellationRequested
-            && (_startedAt == 0 || _node.Clock.GetElapsedTime(_startedAt) >= (_isUploading ? _node.Options.BackupUploadInterval : AskInterval)))
+            && (_startedAt == 0 || IsHurried || _node.Clock.GetElapsedTime(_startedAt) >= interval))
         {
             _round.Start(() => _node.Host.Threads.Run(RunAsync));
         }
@@ -179,7 +198,7 @@ internal sealed class BackupKeeper : IDisposable
     {
         _startedAt = _node.Clock.GetTimestamp();
         _identity.Load();
-        var (mustUpload, other) = await _peers.FindUploaderAsync();
+        var (mustUpload, other) = await _peers.FindUploaderAsync(IsHurried);
 
         // At first, the other members may not have started yet.
         _missed = mustUpload || other is not null ? 0 : _missed + 1;
@@ -345,7 +364,8 @@ internal sealed class BackupKeeper : IDisposable
 
     private void Advance(BackupReport report)
     {
-        if (report.Index != _report.Index)
+        // A quiet cluster has no further upload that would confirm the latest one.
+        if (report.Index != _report.Index || IsHurried)
         {
             _confirmed.Index = Math.Min(_report.Index, report.Index);
         }

@@ -36,7 +36,7 @@ internal sealed class BackupPeers(NodeContext node, ReplicatedStore store, Leade
     private IEnumerable<Member> Others => store.State.Members.Where(member => member.Id != node.MemberId);
 
     /// <summary>Returns whether this member is the first that should upload, otherwise the report of the one that does.</summary>
-    public async Task<(bool MustUpload, BackupReport? Other)> FindUploaderAsync()
+    public async Task<(bool MustUpload, BackupReport? Other)> FindUploaderAsync(bool isUrgent)
     {
         var voters = store.State.Configuration.Voters;
         foreach (var member in store.State.Members.Where(member => voters.Contains(member.Id)).OrderBy(member => member.Id == leadership.Leader))
@@ -46,7 +46,7 @@ internal sealed class BackupPeers(NodeContext node, ReplicatedStore store, Leade
                 return (true, null);
             }
 
-            var report = await AskAsync(member, BackupQuery.WithoutTimes);
+            var report = await AskAsync(member, BackupQuery.WithoutTimes with { IsUrgent = isUrgent });
             identity.Learn(report?.Backup ?? "");
             if (report is { IsUploading: true })
             {

@@ -46,7 +46,12 @@ internal sealed record BackupQuery([property: JsonPropertyName("after")] ulong A
     /// <summary>The request always has an index, so one that no log reaches stands for none.</summary>
     public static BackupQuery WithoutTimes { get; } = new(ulong.MaxValue - 1);
 
+    /// <summary>The sender waits for the next upload; see <see cref="BackupKeeper.Hurry"/>.</summary>
+    [JsonPropertyName("urgent")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsUrgent { get; init; }
+
     /// <summary>The index after which the times of entries are needed; null for none.</summary>
     [JsonIgnore]
-    public ulong? TimesAfter => this == WithoutTimes ? null : After;
+    public ulong? TimesAfter => After == WithoutTimes.After ? null : After;
 }

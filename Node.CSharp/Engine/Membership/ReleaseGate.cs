@@ -72,7 +72,13 @@ internal sealed class ReleaseGate(
             return "the cluster has etcd members";
         }
 
-        if (ReleaseRules.FindOlder(state, needed) is { } older)
+        if (ReleaseRules.OldestAllowed(state) < needed && AreAllConnected(state))
+        {
+            // The members may just have started, and the next check would be too late for this caller.
+            await TryRecordAsync(token);
+        }
+
+        if (ReleaseRules.FindOlder(store.State, needed) is { } older)
         {
             return $"member {older.Name} has not reported release {needed}";
         }
@@ -91,9 +97,11 @@ internal sealed class ReleaseGate(
             return _isConfirmed && leadership.IsKnown && state.ReleaseOf(node.MemberId) != Own;
         }
 
-        var areAllConnected = OthersIn(state).All(member => network.ConnectedFor(member.Id) is not null);
-        return leadership.IsHere && (areAllConnected || !state.HasChanges);
+        return leadership.IsHere && (AreAllConnected(state) || !state.HasChanges);
     }
+
+    private bool AreAllConnected(StoreState state) =>
+        OthersIn(state).All(member => network.ConnectedFor(member.Id) is not null);
 
     /// <summary>Any member may do this, because the command is idempotent.</summary>
     private async ValueTask EnableChangesAsync(CallToken token)

@@ -85,6 +85,25 @@ internal sealed class LogWriter : IWork
         Signal.Set();
     }
 
+    /// <summary>Deletes the log up to an index that an earlier snapshot covers.</summary>
+    public void EnqueueRelease(ulong releaseIndex)
+    {
+        _queue.Enqueue(new LogReleased(releaseIndex));
+        Signal.Set();
+    }
+
+    /// <inheritdoc cref="WriteAheadLog.CloseSegment"/>
+    public Task<WalSegment> CloseSegmentAsync()
+    {
+        var closed = Promise.New<WalSegment>();
+        _queue.Enqueue(closed);
+        Signal.Set();
+        return closed.Task;
+    }
+
+    /// <inheritdoc cref="WriteAheadLog.HasSegmentsUpTo"/>
+    public bool HasSegmentsUpTo(WalSegment last) => _log.HasSegmentsUpTo(last);
+
     /// <summary>Writes all queued items with at most one sync. If the disk is full, the next run continues from there.</summary>
     public void RunOnce()
     {
@@ -124,8 +143,29 @@ internal sealed class LogWriter : IWork
                 _release = Math.Max(_release, taken.ReleaseIndex);
                 _mustSync = true;
             }
+            else if (_next is LogReleased released)
+            {
+                _release = Math.Max(_release, released.Index);
+            }
+            else if (_next is TaskCompletionSource<WalSegment> closed)
+            {
+                CloseSegment(closed);
+            }
 
             _next = null;
+        }
+    }
+
+    /// <summary>On a full disk, the later writes must not wait for this.</summary>
+    private void CloseSegment(TaskCompletionSource<WalSegment> closed)
+    {
+        try
+        {
+            closed.SetResult(_log.CloseSegment());
+        }
+        catch (LogFullException full)
+        {
+            closed.SetException(full);
         }
     }
 
@@ -200,4 +240,6 @@ internal sealed class LogWriter : IWork
     }
 
     private sealed record SnapshotTaken(SnapshotMark Mark, ulong ReleaseIndex);
+
+    private sealed record LogReleased(ulong Index);
 }

@@ -100,7 +100,7 @@ internal static class PeerCatalog
 
     /// <summary>Declined by a member that makes no backups.</summary>
     public static readonly PeerRequest<BackupQuery, BackupReport> Backup = Add<BackupQuery, BackupReport>(new(
-        HttpMethod.Get, "/members/backup", static (engine, query, _) => new(engine.Backups?.ReportTo(query.TimesAfter))));
+        HttpMethod.Get, "/members/backup", static (engine, query, _) => new(engine.Backups?.Serve(query))));
 
     /// <summary>On a node without data, <see cref="Joiner"/> serves it.</summary>
     public static readonly PeerRequest<NoQuery, HostStatus> HostStatus = Add<NoQuery, HostStatus>(new(

@@ -13,7 +13,8 @@ namespace Kv.Node.Engine.Secrets;
 /// <summary>Sends each other member the data keys that it lacks. Keys are only pushed to the addresses of
 /// members, so no request returns one.</summary>
 internal sealed class DataKeyExchange(
-    NodeContext node, ReplicatedStore store, IPeerNetwork network, PeerCalls calls, DataKeyRing ring)
+    NodeContext node, ReplicatedStore store, IPeerNetwork network, PeerCalls calls, DataKeyRing ring,
+    KeyRecipients recipients)
 {
     /// <summary>A member that is down must not hold up a client for longer.</summary>
     private static readonly TimeSpan AttemptTimeout = TimeSpan.FromSeconds(2);
@@ -56,7 +57,7 @@ internal sealed class DataKeyExchange(
     /// <returns>Null if the keys could not be stored.</returns>
     public async ValueTask<DataKeyReport?> ReceiveAsync(DataKeyOffer offer)
     {
-        if (offer.Keys.Length > 0 && !await TryAddAsync(offer.Keys))
+        if (offer.Keys.Length > 0 && !await TryAddAsync(offer.Keys, offer.Removed ?? []))
         {
             return null;
         }
@@ -64,12 +65,14 @@ internal sealed class DataKeyExchange(
         return new([.. ring.Keys.Keys]);
     }
 
-    public async Task<bool> TryAddAsync(byte[][] keys)
+    /// <param name="removed">Further members that must not get these keys.</param>
+    public async Task<bool> TryAddAsync(byte[][] keys, params ulong[] removed)
     {
         var problem = await node.Host.Threads.ReadAsync(() =>
         {
             try
             {
+                recipients.Exclude([.. store.State.RemovedMembers, .. removed]);
                 ring.Add(keys);
                 return null;
             }
@@ -87,7 +90,7 @@ internal sealed class DataKeyExchange(
     }
 
     private IEnumerable<Member> OthersIn(StoreState state) =>
-        state.Members.Where(member => member.Id != node.MemberId);
+        state.Members.Where(member => member.Id != node.MemberId && recipients.Includes(member.Id));
 
     private bool IsDue(ulong member, TimeSpan connected)
     {
@@ -123,8 +126,16 @@ internal sealed class DataKeyExchange(
 
     private async Task<bool> TryOfferAsync(Member member)
     {
+        // The keys are read first, because they are stored after their removals.
+        var keys = MissingAt(member.Id);
+        if (!recipients.Includes(member.Id))
+        {
+            return false;
+        }
+
         using var bounded = new BoundedToken(node.Clock, AttemptTimeout, default, node.Stopping);
-        var (offer, at) = (new DataKeyOffer(MissingAt(member.Id)), node.Clock.GetTimestamp());
+        var offer = new DataKeyOffer(keys, keys.Length > 0 ? recipients.RemovedIn(store.State) : []);
+        var at = node.Clock.GetTimestamp();
         try
         {
             var reply = await calls.AskAsync(member, PeerCatalog.DataKeys, offer, bounded.Token);
@@ -148,7 +159,10 @@ internal sealed class DataKeyExchange(
 }
 
 /// <summary>Data keys for a member to store.</summary>
-internal sealed record DataKeyOffer([property: JsonPropertyName("keys")] byte[][] Keys) : IPeerDocument
+/// <param name="Removed">See <see cref="KeyRecipients"/>. Null from the previous release.</param>
+internal sealed record DataKeyOffer(
+    [property: JsonPropertyName("keys")] byte[][] Keys,
+    [property: JsonPropertyName("removed")] ulong[]? Removed = null) : IPeerDocument
 {
     bool IPeerDocument.IsValid => Array.TrueForAll(Keys, key => key is { Length: Cipher.KeyBytes });
 }

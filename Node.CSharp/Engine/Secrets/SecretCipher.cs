@@ -7,7 +7,11 @@ using Kv.Node.Storage;
 namespace Kv.Node.Engine.Secrets;
 
 /// <summary>A secret in plain form. It never leaves the member that serves the call.</summary>
-internal readonly record struct SecretContent(ReadOnlyMemory<byte> Value, string Type);
+internal readonly record struct SecretContent(ReadOnlyMemory<byte> Value, string Type)
+{
+    /// <inheritdoc cref="SecretFacts.RotateBy"/>
+    public long RotateBy { get; init; }
+}
 
 /// <summary>Encrypts and decrypts the versions of secrets. Methods throw <see cref="EtcdException"/> if this
 /// member lacks the data key.</summary>

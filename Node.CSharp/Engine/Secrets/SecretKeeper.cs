@@ -4,6 +4,7 @@ using Kv.Core.Mvcc;
 using Kv.Core.Rules;
 using Kv.Core.Secrets;
 using Kv.Node.Diagnostics;
+using Kv.Node.Engine.Clocks;
 using Kv.Node.Engine.Membership;
 using Kv.Node.Engine.Replication;
 using Kv.Node.Engine.Snapshots;
@@ -19,7 +20,7 @@ namespace Kv.Node.Engine.Secrets;
 /// Methods throw <see cref="EtcdException"/>.</summary>
 internal sealed class SecretKeeper(
     NodeContext node, ReplicatedStore store, ReleaseGate releases, DataKeyExchange exchange,
-    DataKeyRing ring, DataKeyMonitor monitor, SnapshotKeeper snapshots)
+    DataKeyRing ring, DataKeyMonitor monitor, SnapshotKeeper snapshots, ClusterClock clock)
 {
     /// <summary>An attempt fails only if the data key is replaced at the same moment.</summary>
     private const int AttemptsMax = 5;
@@ -35,6 +36,9 @@ internal sealed class SecretKeeper(
 
     public DataKeyRing Ring => ring;
 
+    /// <summary>True if this member has an encrypted backup, which gets each data key.</summary>
+    public bool HasKeysInBackup { get; init; }
+
     /// <summary>Stores a new version for each key, and returns their ids.</summary>
     public async Task<Guid[]> AddAsync(
         ReadOnlyMemory<byte>[] keys, SecretContent[] contents, Caller caller, CallToken token)
@@ -44,10 +48,18 @@ internal sealed class SecretKeeper(
             throw SecretErrors.DataKeyNotStored;
         }
 
+        var obstacle = await releases.FindObstacleAsync(ReleaseRules.FirstRecorded, token);
+        if (obstacle is not null && Array.Exists(contents, content => content.RotateBy > 0))
+        {
+            throw SecretErrors.NeedsUpgrade("a date for a rotation", obstacle);
+        }
+
+        var origins = new SecretOrigins(await store.ReadAsync(token), Cipher, clock.GetWriteTime());
+        SecretFacts[] facts = [.. keys.Zip(contents, FactsOf)];
         for (var attempt = 1; ; attempt++)
         {
             var dataKey = await RequireDataKeyAsync(token);
-            var versions = Array.ConvertAll(contents, content => Cipher.Encrypt(content, dataKey));
+            var versions = contents.Select((one, i) => Cipher.Encrypt(one, dataKey).With(facts[i])).ToArray();
             var cost = keys.Sum(key => (long)key.Length) + versions.Sum(SizeOf);
             var command = Command.NewSecret(SecretChange.NewAdd(keys, versions));
             var outcome = await store.ProposeAsync(command, caller, cost, token);
@@ -57,6 +69,51 @@ internal sealed class SecretKeeper(
                 return Array.ConvertAll(versions, version => version.Id);
             }
         }
+
+        SecretFacts FactsOf(ReadOnlyMemory<byte> key, SecretContent content) =>
+            obstacle is null ? origins.FactsOf(key, content, ReaderOf(caller)) : SecretFacts.Unknown;
+    }
+
+    /// <summary>Returns once the log has the caller as a reader of these versions. Only then may the caller
+    /// get their text.</summary>
+    /// <param name="state">The state that has the versions. Before it has the releases of the members, no
+    /// list of readers is complete, and a member might not decode the command.</param>
+    public async ValueTask NoteReaderAsync(
+        StoreState state, IEnumerable<SecretVersion> versions, Caller caller, CallToken token)
+    {
+        var reader = ReaderOf(caller);
+        Guid[] ids = [.. versions.Where(one => !one.Facts.Knows(reader)).Select(one => one.Id)];
+        if (state.HasReleases && ids.Length > 0)
+        {
+            await ProposeOwnAsync(SecretChange.NewNoteReader(reader, ids), token);
+        }
+    }
+
+    /// <summary>Destroys the earlier versions of the keys in an interval.</summary>
+    public async Task<ClearReply> ClearAsync(
+        ReadOnlyMemory<byte> key, ReadOnlyMemory<byte> rangeEnd, Caller caller, CallToken token)
+    {
+        var command = Command.NewSecret(SecretChange.NewDestroy(key, rangeEnd));
+        var state = await store.ReadAsync(token);
+        StoreErrors.ThrowIfAny(state.Check(caller, command));
+        if (!state.Secrets.IsEnabled)
+        {
+            // An etcd member could not decode the command.
+            return new(state.Revision, keys: 0, destroyed: 0);
+        }
+
+        if (await releases.FindObstacleAsync(ReleaseRules.FirstRecorded, token) is { } older)
+        {
+            throw SecretErrors.NeedsUpgrade("clearing a secret", older);
+        }
+
+        // The store checks this again, but cannot return the reason.
+        if (state.FindClearObstacle(caller, key, rangeEnd) is { } obstacle)
+        {
+            throw SecretErrors.Survives(obstacle.Value);
+        }
+
+        return (await store.ProposeAsync(command, caller, token)).ReplyOrThrow<ClearReply>();
     }
 
     /// <summary>Encrypts all versions with a new data key, or with the key of a replacement that has not
@@ -106,6 +163,8 @@ internal sealed class SecretKeeper(
             throw SecretErrors.DataKeyMissing(DataKeyText.NameOf(missing));
         }
     }
+
+    private static SecretReader ReaderOf(Caller caller) => new(caller.Name, caller.Principal);
 
     private static long SizeOf(SecretVersion version) => VersionBytes + version.Cipher.Length;
 

@@ -14,13 +14,17 @@ internal sealed class SecretSubsystem
         + "the replacement is no longer running, start it again. Then save the data keys.";
 
     public SecretSubsystem(
-        NodeContext node, DataKeyRing ring, IPeerNetwork network, ReplicationSubsystem replication,
+        NodeContext node, NodeStorage storage, IPeerNetwork network, ReplicationSubsystem replication,
         ReleaseGate releases, HealthMonitor health, SnapshotKeeper snapshots)
     {
-        var store = replication.Store;
-        var exchange = new DataKeyExchange(node, store, network, replication.Calls, ring);
+        var (store, ring) = (replication.Store, storage.DataKeys);
+        var recipients = new KeyRecipients(storage.Disk, DataDirectory.Removed(node.Options));
+        var exchange = new DataKeyExchange(node, store, network, replication.Calls, ring, recipients);
         Monitor = new DataKeyMonitor(node, store, ring);
-        Keeper = new SecretKeeper(node, store, releases, exchange, ring, Monitor, snapshots);
+        Keeper = new(node, store, releases, exchange, ring, Monitor, snapshots, replication.Clock)
+        {
+            HasKeysInBackup = storage.Backup?.Keys.Count > 0,
+        };
         node.Timers.Housekeeping.Every(EngineTimers.CheckInterval, exchange.Check);
         node.Timers.DiskWork.Every(DataKeyMonitor.CheckInterval, Monitor.Check);
         node.Warnings.Add(() => store.State.Secrets.OutdatedCount > 0 ? [UnfinishedReplacement] : []);

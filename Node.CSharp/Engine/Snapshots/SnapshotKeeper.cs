@@ -42,6 +42,11 @@ internal sealed class SnapshotKeeper(NodeContext node, SnapshotStore store, LogW
     private readonly Lock _lock = new();
     private volatile bool _isRequested;
     private ulong _oldestIndex;
+
+    /// <summary>Follows <see cref="_oldestIndex"/> once the log has the mark of the latest snapshot in its
+    /// queue.</summary>
+    private ulong _markedIndex;
+
     private long _failedAt;
     private ulong _lastIndex = lastIndex;
     private long _lastBytes = lastBytes;
@@ -123,6 +128,10 @@ internal sealed class SnapshotKeeper(NodeContext node, SnapshotStore store, LogW
         }
     }
 
+    /// <summary>Deletes the log that readers needed at the last snapshot, but no longer do.</summary>
+    public void ReleaseLog() =>
+        log.EnqueueRelease(Pins.ReleaseIndex(Volatile.Read(ref _markedIndex), isDiskFull: false));
+
     /// <summary>Waits for the snapshot in progress.</summary>
     public Task FinishAsync() => _running;
 
@@ -182,6 +191,7 @@ internal sealed class SnapshotKeeper(NodeContext node, SnapshotStore store, LogW
         (_lastIndex, _lastBytes, _previousBytes) = (state.AppliedIndex, store.CurrentBytes, _lastBytes);
         Volatile.Write(ref _oldestIndex, store.Prune(KeptCount));
         log.Enqueue(state.Mark, Pins.ReleaseIndex(_oldestIndex, isDiskFull: log.Shortage is not null || Reserve is { IsShort: true }));
+        Volatile.Write(ref _markedIndex, _oldestIndex);
         node.Logger.SnapshotTaken(state.AppliedIndex, info.SizeBytes);
         node.Recorder?.Note(NoteKind.SnapshotTaken, numbers: [state.AppliedIndex, (ulong)info.SizeBytes]);
     }

@@ -16,8 +16,6 @@ internal sealed class ValueCleaner(
 
     private const double NearlyFullShareMin = 0.8;
 
-    private const double DefragmentedShareMin = 0.9;
-
     private const long HurriedSliceBytes = 2 << 20;
 
     /// <summary>Leaves the disk and the processor to clients after each slice.</summary>
@@ -25,12 +23,22 @@ internal sealed class ValueCleaner(
 
     private Task _running = Task.CompletedTask;
     private volatile bool _isDefragmenting;
+    private long _lastDefragmented;
     private bool _lacksSpace;
 
     private bool IsNearlyFull => reserve.IsLow || reserve.Usable.IsNearlyFull;
 
-    /// <summary>Requests a thorough cleaning, however little space is unused. Can be called by any thread.</summary>
-    public void Defragment() => _isDefragmenting = values.Bytes > 0;
+    /// <summary>Requests that all present files are emptied. Even a file that counts as full can have an
+    /// unused value, because rows can share one. Can be called by any thread.</summary>
+    /// <returns>The number of the last of those files; 0 if there is none.</returns>
+    public long Defragment()
+    {
+        var last = values.Files.LastOrDefault()?.Number ?? 0;
+        Volatile.Write(ref _lastDefragmented, last);
+        mover.EndFilesUpTo(last);
+        _isDefragmenting = last > 0;
+        return last;
+    }
 
     /// <summary>Cleans the files on request, or if enough space has become unused.</summary>
     public void Check()
@@ -42,8 +50,16 @@ internal sealed class ValueCleaner(
         }
 
         var defragments = _isDefragmenting && state.IsSwept;
-        var shareMin = defragments ? DefragmentedShareMin : IsNearlyFull ? NearlyFullShareMin : UsedShareMin;
-        var sparse = values.Files.Where(file => !file.IsNew && !file.NeedsRepair && state.LiveBytesIn(file.Number) < shareMin * file.Length);
+        var shareMin = IsNearlyFull ? NearlyFullShareMin : UsedShareMin;
+        var last = defragments ? Volatile.Read(ref _lastDefragmented) : 0;
+        if (values.Files.Any(file => file.IsNew && file.Number <= last))
+        {
+            // The mover is about to end that file.
+            return;
+        }
+
+        var sparse = values.Files.Where(file => !file.IsNew && !file.NeedsRepair)
+            .Where(file => file.Number <= last || state.LiveBytesIn(file.Number) < shareMin * file.Length);
         var plan = CleaningPlan.Of(sparse, state, reserve.Usable);
         if (!defragments && plan.WasteBytes < values.Options.WasteBytesFor(state))
         {

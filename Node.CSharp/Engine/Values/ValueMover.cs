@@ -15,6 +15,7 @@ internal sealed class ValueMover(NodeContext node, ValueDirectory values, ValueC
     private readonly ValueWriter _writer = values.NewWriter();
     private Task _running = Task.CompletedTask;
     private bool _isReplaced;
+    private long _lastEnded;
 
     /// <summary>Total size of the large entries that have not been processed.</summary>
     private long _newBytes;
@@ -72,13 +73,18 @@ internal sealed class ValueMover(NodeContext node, ValueDirectory values, ValueC
         }
     }
 
+    /// <summary>Makes the next review end the open file, unless it has a higher number.</summary>
+    public void EndFilesUpTo(long number) => Volatile.Write(ref _lastEnded, number);
+
     /// <summary>Ends the open file if it needs repair or is mostly unused. It cannot be deleted before, and might never become full.</summary>
     /// <param name="latest">Returns the latest state.</param>
     public void ReviewOpenFile(Func<StoreState> latest)
     {
         lock (_lock)
         {
-            if (_running.IsCompleted && copies.IsIdle && OpenFile is { } file && (file.NeedsRepair || 2 * latest().LiveBytesIn(file.Number) < file.Length))
+            if (_running.IsCompleted && copies.IsIdle && OpenFile is { } file
+                && (file.NeedsRepair || file.Number <= Volatile.Read(ref _lastEnded)
+                    || 2 * latest().LiveBytesIn(file.Number) < file.Length))
             {
                 copies.Finish(_writer);
             }

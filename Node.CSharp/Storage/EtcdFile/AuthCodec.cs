@@ -23,6 +23,7 @@ internal static class AuthCodec
     public static (byte[] Key, byte[] Value) Encode(Role role)
     {
         var message = new Common.Protos.Role { Name = ByteString.CopyFromUtf8(role.Name) };
+        message.Options = (uint)role.Options;
         foreach (var permission in role.Permissions)
         {
             message.KeyPermission.Add(new Common.Protos.Permission
@@ -52,7 +53,13 @@ internal static class AuthCodec
     public static Role DecodeRole(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
     {
         var message = Common.Protos.Role.Parser.ParseFrom(value);
-        return new Role(NameOf(key, message.Name), [.. message.KeyPermission.Select(Decode)]);
+        if (message.Options > (uint)RoleOptions.All)
+        {
+            throw new FormatException($"unknown options {message.Options} of a role");
+        }
+
+        var options = (RoleOptions)message.Options;
+        return new Role(NameOf(key, message.Name), [.. message.KeyPermission.Select(Decode)], options);
     }
 
     private static Permission Decode(Common.Protos.Permission permission) =>

@@ -89,6 +89,21 @@ internal sealed class SegmentPreparer(
         Start();
     }
 
+    /// <summary>Starts over if the next file contains the data of an old segment.</summary>
+    public void DiscardIfReused()
+    {
+        lock (_making)
+        {
+            if (_ready is { IsReused: true })
+            {
+                _ready.File.Dispose();
+                _ready = null;
+                Discard();
+                Start();
+            }
+        }
+    }
+
     /// <summary>Deletes the unused file.</summary>
     public void Dispose()
     {

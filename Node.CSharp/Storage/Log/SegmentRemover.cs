@@ -20,6 +20,7 @@ internal sealed class SegmentRemover(IDisk disk, string directory, WalOptions op
     private volatile DiskFailureException? _failure;
     private volatile bool _isDisposed;
     private volatile bool _wasReused;
+    private ulong _lastDiscarded;
     private ITimer? _timer;
 
     /// <summary>An error from background work.</summary>
@@ -44,6 +45,13 @@ internal sealed class SegmentRemover(IDisk disk, string directory, WalOptions op
         }
     }
 
+    /// <summary>Deletes the segments up to this one as soon as they are released.</summary>
+    public void NeverReuseUpTo(ulong sequence)
+    {
+        Volatile.Write(ref _lastDiscarded, sequence);
+        Remove([]);
+    }
+
     /// <summary>Renames the oldest file and opens it; returns null if none is available.</summary>
     /// <exception cref="DiskFailureException">The directory could not be changed. Like all errors of this class, it
     /// is final.</exception>
@@ -57,7 +65,7 @@ internal sealed class SegmentRemover(IDisk disk, string directory, WalOptions op
 
         try
         {
-            if (_failure is not null || !_paths.TryPeek(out var old))
+            if (_failure is not null || !_paths.TryPeek(out var old) || IsDiscarded(old))
             {
                 return null;
             }
@@ -105,6 +113,10 @@ internal sealed class SegmentRemover(IDisk disk, string directory, WalOptions op
         }
     }
 
+    private bool IsDiscarded(string path) =>
+        WalFormat.TryParseName(Path.GetFileName(path), out var sequence, out _)
+        && sequence <= Volatile.Read(ref _lastDiscarded);
+
     private void TryRemove(int kept)
     {
         try
@@ -123,7 +135,8 @@ internal sealed class SegmentRemover(IDisk disk, string directory, WalOptions op
         {
             try
             {
-                while (!_isDisposed && _failure is null && _paths.Count > kept && _paths.TryPeek(out var path))
+                while (!_isDisposed && _failure is null && _paths.TryPeek(out var path)
+                    && (_paths.Count > kept || IsDiscarded(path)))
                 {
                     using var file = disk.Open(path);
                     disk.Delete(path);

@@ -30,6 +30,31 @@ internal sealed partial class WriteAheadLog
         }
     }
 
+    /// <summary>Continues in an empty file, and returns the segment before it. The files of that segment and
+    /// of the earlier ones are never reused, so their content ends when they are released.</summary>
+    /// <exception cref="LogFullException">The log stays in the current segment.</exception>
+    public WalSegment CloseSegment()
+    {
+        ThrowIfUnusable();
+        try
+        {
+            var closed = _segments[^1];
+            _remover.NeverReuseUpTo(closed.Sequence);
+            _preparer.DiscardIfReused();
+            Rotate(needed: 0);
+            return closed;
+        }
+        catch (StorageException failure) when (failure is not LogFullException)
+        {
+            _failure = failure;
+            throw;
+        }
+    }
+
+    /// <summary>True if the file of this segment or of an earlier one still exists. Thread-safe.</summary>
+    public bool HasSegmentsUpTo(WalSegment last) => _disk.List(_directory)
+        .Any(name => WalFormat.TryParseName(name, out var sequence, out _) && sequence <= last.Sequence);
+
     /// <summary>Continues in the next segment. The current segment becomes durable before the next one is named, and gets its
     /// end record after that. A newest segment with an end record therefore means that its successor was lost.</summary>
     /// <param name="needed">Size of the record that does not fit, in bytes.</param>

@@ -80,6 +80,7 @@ public sealed class SimulationTests(ITestOutputHelper output)
         var total = MustPass(Enumerable.Range(1, 24).Select(seed => SwarmOptions.OfSecrets((ulong)seed)));
         string[] events = ["secrets written", "secrets read", "versions destroyed", "data keys replaced"];
         Assert.All(events, what => Assert.InRange(total.CountOf(what), 50, int.MaxValue));
+        Assert.InRange(total.CountOf("members purged"), 10, int.MaxValue);
     }
 
     public static TheoryData<string> Hardships => [.. Enum.GetNames<Hardship>()[1..]];

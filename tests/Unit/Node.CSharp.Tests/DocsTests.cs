@@ -130,6 +130,7 @@ public sealed class DocsTests
                 {
                     AccessRule.Open => "anyone",
                     AccessRule.User => "every user",
+                    AccessRule.Audit => "root and auditors",
                     AccessRule.Root => "root",
                     _ => "by permission",
                 },

@@ -8,17 +8,26 @@ using Kv.Simulation.Cluster;
 namespace Kv.Simulation.Checkers;
 
 /// <summary>Every member can decrypt each secret that it has applied, even after a crash. So a secret
-/// survives whenever its log entry does, also if only one member is left.</summary>
+/// survives whenever its log entry does, also if only one member is left. Everyone who has seen a version
+/// is among its readers.</summary>
 internal sealed class SecretSafety
 {
     public const string Prefix = "s/";
 
     private readonly Dictionary<Guid, string> _texts = [];
+    private readonly HashSet<(Guid Id, SecretReader Reader)> _seen = [];
 
     /// <summary>Called before a client sets a key to this version.</summary>
     public void OnStored(Guid id, string text) => _texts[id] = text;
 
     public string TextOf(Guid id) => _texts[id];
+
+    /// <summary>Returns false if the state of the member that has returned a text lacks its reader.</summary>
+    public bool OnSeen(StoreState state, Guid id, SecretReader reader)
+    {
+        _seen.Add((id, reader));
+        return IsRecorded(state, id, reader);
+    }
 
     /// <summary>Called for each state of a member, including the first one after a start.</summary>
     /// <exception cref="Violation">The member lacks a data key.</exception>
@@ -42,7 +51,15 @@ internal sealed class SecretSafety
                 throw new Violation("secrets", $"{member.Name} has lost the secret {_texts[id]}");
             }
         }
+
+        foreach (var (id, reader) in _seen.Where(one => !IsRecorded(state, one.Id, one.Reader)))
+        {
+            throw new Violation("secrets", $"{member.Name} has lost {reader} of the secret {_texts[id]}");
+        }
     }
+
+    private static bool IsRecorded(StoreState state, Guid id, SecretReader reader) =>
+        state.Secrets.Find(id) is not { Facts: { IsComplete: true } facts } || facts.Readers.Contains(reader);
 
     private static string? Decrypt(SimMember member, SecretVersion? version)
     {

@@ -6,11 +6,13 @@ using Kv.Common.Protos.Secrets;
 using Kv.Simulation.Checkers;
 using Kv.Simulation.Cluster;
 using Kv.Simulation.Time;
+using SecretReader = Kv.Core.Secrets.SecretReader;
 
 namespace Kv.Simulation.Workload;
 
 /// <summary>Rotates, reads and clears its own secrets through any member, and sometimes replaces the data
-/// key. Several such clients start together, so members also create the first key at the same time.</summary>
+/// key or purges the files of a member. Several such clients start together, so members also create the first
+/// key at the same time.</summary>
 internal sealed class SecretUser(World world, History history, int number) : Client(world, history, number)
 {
     /// <summary>The revision of the last acknowledged put of each key.</summary>
@@ -25,11 +27,12 @@ internal sealed class SecretUser(World world, History history, int number) : Cli
         while (!IsStopping)
         {
             var key = Requests.Bytes($"{SecretSafety.Prefix}{Number}/{Chance.Below(3)}");
-            var step = Chance.Below(20) switch
+            var step = Chance.Below(40) switch
             {
-                < 9 => RotateAsync(key),
-                < 16 => ReadAsync(key),
-                < 18 => ClearAsync(key),
+                < 16 => RotateAsync(key),
+                < 31 => ReadAsync(key),
+                < 35 => ClearAsync(key),
+                < 36 => PurgeAsync(),
                 _ => ReplaceDataKeyAsync(),
             };
             await step;
@@ -60,8 +63,15 @@ internal sealed class SecretUser(World world, History history, int number) : Cli
     private async Task ReadAsync(ByteString key)
     {
         ReadSecretsRequest request = new() { Keys = { key } };
-        var answer = await AskAsync(
-            AnyMember(), services => services.Secrets.ReadAsync(request, Caller.Nobody, default).AsTask());
+        var reader = new SecretReader($"user {Chance.Below(3)}", $"account {Chance.Below(2)}");
+        var answer = await AskAsync(AnyMember(), async services =>
+        {
+            var caller = Caller.User(reader.User, 0, reader.Principal);
+            var response = await services.Secrets.ReadAsync(request, caller, default);
+            var id = SecretReference.IdIn(response.Secrets[0].Reference.Span);
+            Require(Safety.OnSeen(services.Engine.Store.State, id, reader), $"{reader} is not recorded");
+            return response;
+        });
         if (answer.Value is not { Secrets: [var secret] })
         {
             return;
@@ -82,6 +92,16 @@ internal sealed class SecretUser(World world, History history, int number) : Cli
         var answer = await AskAsync(
             AnyMember(), services => services.Secrets.ClearAsync(request, Caller.Nobody, default).AsTask());
         World.Observers.Statistics.Count("versions destroyed", answer.Value?.Destroyed ?? 0);
+    }
+
+    private async Task PurgeAsync()
+    {
+        var answer = await AskAsync(AnyMember(), async services =>
+        {
+            await services.Engine.Purge.RunAsync(default);
+            return new DefragmentResponse();
+        });
+        World.Observers.Statistics.Count("members purged", answer.Value is null ? 0 : 1);
     }
 
     private async Task ReplaceDataKeyAsync()

@@ -68,7 +68,7 @@ public sealed class ValueCleanerTests : IDisposable
     [InlineData(0, 0, false, "1 2 4")]
     [InlineData(20_000, 200_000, false, "1 2 4")]
     [InlineData(19_999, 200_000, false, "1 2 3 4")]
-    [InlineData(20_000, 200_000, true, "1 2 3 4 5")]
+    [InlineData(20_000, 200_000, true, "1 2 3 4 5 6")]
     [InlineData(1_200, 200_000, true, "2 4")]
     [InlineData(1_199, 200_000, true, "2")]
     [InlineData(0, 200_000, true, "")]
@@ -144,7 +144,7 @@ public sealed class ValueCleanerTests : IDisposable
 
         _disk.Space = new DiskSpace(3_500 + _snapshotBytes, 200_000);
 
-        Assert.Equal("1 2 3 4 5", await SettleAsync());
+        Assert.Equal("1 2 3 4 5 6", await SettleAsync());
     }
 
     [Fact]

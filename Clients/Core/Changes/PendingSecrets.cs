@@ -1,34 +1,19 @@
-using Kv.Client.Core.Changes;
-using Kv.Client.Core.Host;
 using Kv.Client.Core.Messages;
 using Kv.Client.Core.Secrets;
 using Kv.Client.Core.Text;
 
-namespace Kv.Node.Console.Changes;
+namespace Kv.Client.Core.Changes;
 
-/// <summary>Keeps the secrets of an order out of its plan, so that a preview neither stores nor returns
-/// them.</summary>
-internal sealed class OrderedSecrets
+/// <summary>Keeps new secrets out of a plan, so that a preview neither stores nor returns them.</summary>
+internal sealed class PendingSecrets
 {
     private readonly Dictionary<string, NewSecret> _byKey = [];
 
     /// <summary>Returns the row to plan with.</summary>
-    /// <param name="type">Null for a plain value.</param>
-    public KeyValue RowOf(byte[] key, byte[] value, string? type)
+    public KeyValue RowOf(NewSecret secret)
     {
-        if (type is null && SecretValues.IsReference(value))
-        {
-            var refusal = SecretValues.ReferenceRefusal(key);
-            throw new ChangeException(new(FailureKind.Invalid, RpcCode.InvalidArgument, refusal));
-        }
-
-        if (type is null)
-        {
-            return new() { Key = key, Value = value };
-        }
-
-        _byKey[KvText.Decode(key)] = new() { Key = key, Value = value, Type = type };
-        return new() { Key = key, Value = SecretValues.Placeholder };
+        _byKey[KvText.Decode(secret.Key)] = secret;
+        return new() { Key = secret.Key, Value = SecretValues.Placeholder };
     }
 
     /// <summary>The cluster refuses a placeholder. So a check deletes each secret's key instead, which needs
@@ -45,11 +30,15 @@ internal sealed class OrderedSecrets
     public async Task StoreAsync(SecretClient client, KeyChange change)
     {
         var rows = change.Differences.Where(Writes).Select(one => one.After!).ToList();
-        var references = await client.StoreAsync(rows.ConvertAll(row => _byKey[KvText.Decode(row.Key)]));
-        foreach (var (row, reference) in rows.Zip(references))
+        var secrets = rows.ConvertAll(row => _byKey[KvText.Decode(row.Key)]);
+        var references = await client.StoreAsync(secrets).ConfigureAwait(false);
+        for (var i = 0; i < rows.Count; i++)
         {
-            row.Value = reference;
+            rows[i].Value = references[i];
         }
+
+        // A later attempt plans with the same rows, which now have their references.
+        secrets.ForEach(secret => _byKey.Remove(KvText.Decode(secret.Key)));
     }
 
     private bool Writes(Difference one) =>
