@@ -54,10 +54,30 @@ internal static class AccessCalls
         $"Someone else has changed users or roles {when}. Run the command again.");
 
     public static Task<Response> RunAsync(this KvClient client, AccessStep step, KvCall call) =>
-        client.SendAsync(RequestOf(step), call);
+        client.RunAsync(RequestOf(step), call);
+
+    public static async Task<Response> RunAsync(
+        this KvClient client, ApiRequest<Response> request, KvCall call)
+    {
+        try
+        {
+            return await client.SendAsync(request, call).ConfigureAwait(false);
+        }
+        catch (KvException failure)
+            when (request is RoleSetRequest && failure.Code == KvStatusCode.Unimplemented)
+        {
+            const string Message =
+                "A role that excludes secrets or is an auditor needs Kv 0.9.0 or later on every member";
+            throw client.Core.Fail(FailureKind.Unsupported, RpcCode.Unimplemented, Message);
+        }
+    }
 
     private static ApiRequest<Response> RequestOf(AccessStep step) => step switch
     {
+        { Ability: Ability.Secrets, Adds: true } => Disable(step, RoleOption.ExcludeSecrets),
+        { Ability: Ability.Secrets } => Enable(step, RoleOption.ExcludeSecrets),
+        { Ability: Ability.Audit, Adds: true } => Enable(step, RoleOption.Audit),
+        { Ability: Ability.Audit } => Disable(step, RoleOption.Audit),
         { Range: { } range, Result: Rights.None } => new RoleRevokeRequest(step.Role!, range.Key, range.End),
         { Range: { } range } => new RoleGrantRequest(step.Role!, PermissionOf(range, step.Result)),
         { User: null, Adds: true } => new RoleAddRequest(step.Role!),
@@ -67,6 +87,10 @@ internal static class AccessCalls
         { Adds: true } => new UserGrantRequest(step.User, step.Role),
         _ => new UserRevokeRequest(step.User, step.Role),
     };
+
+    private static RoleSetRequest Enable(AccessStep step, string option) => new(step.Role!, [option], []);
+
+    private static RoleSetRequest Disable(AccessStep step, string option) => new(step.Role!, [], [option]);
 
     /// <summary>A user with the option no_password can never get a password, and etcd would accept an empty
     /// one at a login. So etcd gets a password that nobody knows, and Kv ignores it.</summary>
@@ -102,7 +126,11 @@ internal static class AccessCalls
 
     private static RolePermissions PermissionsOf(AuthListResponse role)
     {
-        var permissions = new RolePermissions();
+        var permissions = new RolePermissions
+        {
+            ExcludesSecrets = role.Options.Contains(RoleOption.ExcludeSecrets),
+            Audits = role.Options.Contains(RoleOption.Audit),
+        };
         foreach (var permission in role.Permissions)
         {
             var rights = (Rights)Enum.Parse(typeof(Rights), permission.Type ?? "READ", ignoreCase: true);

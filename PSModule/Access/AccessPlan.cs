@@ -1,10 +1,23 @@
 namespace Kv.PowerShell.Access;
 
+/// <summary>What a role can have besides its rights for keys.</summary>
+internal enum Ability
+{
+    /// <summary>Its rights also apply to secrets, as those of a new role do.</summary>
+    Secrets,
+    Audit,
+}
+
 /// <summary>One call of a sync. It adds or removes a user, a role, a role of a user, or rights of a
 /// role.</summary>
 internal sealed record AccessStep(bool Adds, string? User, string? Role)
 {
     public AccessRange? Range { get; init; }
+
+    public Ability? Ability { get; init; }
+
+    /// <summary>True if the step changes what a role may do.</summary>
+    public bool IsAboutRights => Range is not null || Ability is not null;
 
     /// <summary>The rights that the step adds or removes.</summary>
     public Rights Changed { get; init; }
@@ -15,6 +28,8 @@ internal sealed record AccessStep(bool Adds, string? User, string? Role)
     public override string ToString() => this switch
     {
         { Range: { } range } => $"{Changed} on '{range}' for role '{Role}'",
+        { Ability: Access.Ability.Secrets } => $"secrets for role '{Role}'",
+        { Ability: Access.Ability.Audit } => $"audit for role '{Role}'",
         { User: null } => $"role '{Role}'",
         { Role: null } => $"user '{User}'",
         _ => $"role '{Role}' for user '{User}'",
@@ -34,6 +49,8 @@ internal sealed class AccessPlan(AccessPolicy current, AccessPolicy wanted, bool
 {
     private enum Phase
     {
+        NewRoles,
+        ExclusionsOfSecrets,
         HarmlessAdditions,
         RemovalsOfHolders,
 
@@ -43,10 +60,17 @@ internal sealed class AccessPlan(AccessPolicy current, AccessPolicy wanted, bool
 
         /// <summary>Would have got a permission that the role loses.</summary>
         RemainingHolders,
+
+        /// <summary>Would have applied to a holder or a permission that the role loses.</summary>
+        InclusionsOfSecrets,
     }
 
-    public List<AccessStep> Steps { get; } =
-        Order([.. Additions(current, wanted), .. deletes ? Removals(current, wanted) : []], current);
+    public List<AccessStep> Steps { get; } = Order(
+        [
+            .. Additions(current, wanted), .. ChangesOfSecrets(current, wanted),
+            .. deletes ? Removals(current, wanted) : [],
+        ],
+        current);
 
     public bool AddsRoot => Steps.Contains(new(Adds: true, AccessPolicy.Root, Role: null));
 
@@ -71,10 +95,9 @@ internal sealed class AccessPlan(AccessPolicy current, AccessPolicy wanted, bool
             return "there would be no user root with the role root. Add 'root: [root]' below 'users:'";
         }
 
-        // A caller without a known name may be any user with the role root.
-        var callers = caller.Name is { } name
-            ? [name]
-            : current.Users.Keys.Where(user => current.Holds(user, AccessPolicy.Root));
+        // A caller without a known name may be any user with the role root. An auditor has nothing to lose.
+        var callers = current.Users.Keys
+            .Where(user => current.Holds(user, AccessPolicy.Root) && user == (caller.Name ?? user));
         return caller.IsChecked && callers.FirstOrDefault(user => !StaysRoot(user)) is { } loser
             ? $"the user '{loser}' would lose the role root, which this sync needs. Add it to the file, or "
                 + "connect as root"
@@ -84,11 +107,11 @@ internal sealed class AccessPlan(AccessPolicy current, AccessPolicy wanted, bool
     /// <summary>Returns the grants that the file withdraws from the users and roles that it lists, if the
     /// sync may not remove them.</summary>
     public IEnumerable<AccessStep> FindKeptWithdrawals() => Removals(current, wanted).Where(
-        step => !deletes && step is ({ User: not null, Role: not null } or { Range: not null }));
+        step => !deletes && step is ({ User: not null, Role: not null } or { IsAboutRights: true }));
 
     private static List<AccessStep> Order(List<AccessStep> steps, AccessPolicy current)
     {
-        var removals = steps.FindAll(static step => !step.Adds);
+        var removals = steps.FindAll(static step => !step.Adds && step.Ability != Ability.Secrets);
         HashSet<string> losingHolders = [];
         foreach (var step in removals.Where(static step => step.User is not null))
         {
@@ -96,19 +119,29 @@ internal sealed class AccessPlan(AccessPolicy current, AccessPolicy wanted, bool
         }
 
         HashSet<string> losingPermissions =
-            [.. removals.Where(static step => step.Range is not null).Select(static step => step.Role!)];
+            [.. removals.Where(static step => step.IsAboutRights).Select(static step => step.Role!)];
         return [.. steps.OrderBy(PhaseOf)];
 
         Phase PhaseOf(AccessStep step) => step switch
         {
+            { Ability: Ability.Secrets, Adds: false } => Phase.ExclusionsOfSecrets,
+            { Ability: Ability.Secrets } => Phase.InclusionsOfSecrets,
+            { Adds: true, User: null, IsAboutRights: false } => Phase.NewRoles,
             { Adds: false, User: not null } => Phase.RemovalsOfHolders,
             { Adds: false } => Phase.RemovalsOfPermissions,
-            { Range: not null } when losingHolders.Contains(step.Role!) => Phase.RemainingPermissions,
+            { IsAboutRights: true } when losingHolders.Contains(step.Role!) => Phase.RemainingPermissions,
             { User: not null, Role: { } role } when losingPermissions.Contains(role) =>
                 Phase.RemainingHolders,
             _ => Phase.HarmlessAdditions,
         };
     }
+
+    /// <summary>A file states an exclusion in so many words, so that needs no -Delete.</summary>
+    private static IEnumerable<AccessStep> ChangesOfSecrets(AccessPolicy current, AccessPolicy wanted) =>
+        from role in wanted.Roles
+        let excludes = role.Value.ExcludesSecrets
+        where excludes != current.PermissionsOf(role.Key).ExcludesSecrets
+        select new AccessStep(Adds: !excludes, User: null, role.Key) { Ability = Ability.Secrets };
 
     private static IEnumerable<AccessStep> Additions(AccessPolicy current, AccessPolicy wanted)
     {
@@ -117,6 +150,11 @@ internal sealed class AccessPlan(AccessPolicy current, AccessPolicy wanted, bool
             if (!current.Roles.ContainsKey(role.Key))
             {
                 yield return new(Adds: true, User: null, role.Key);
+            }
+
+            if (role.Value.Audits && !current.PermissionsOf(role.Key).Audits)
+            {
+                yield return new(Adds: true, User: null, role.Key) { Ability = Ability.Audit };
             }
 
             foreach (var permission in role.Value)
@@ -170,6 +208,11 @@ internal sealed class AccessPlan(AccessPolicy current, AccessPolicy wanted, bool
             {
                 yield return new(Adds: false, User: null, role.Key);
                 continue;
+            }
+
+            if (role.Value.Audits && !wanted.PermissionsOf(role.Key).Audits)
+            {
+                yield return new(Adds: false, User: null, role.Key) { Ability = Ability.Audit };
             }
 
             foreach (var permission in role.Value)

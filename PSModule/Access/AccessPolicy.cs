@@ -26,6 +26,10 @@ internal readonly record struct AccessRange(byte[] Key, byte[] End)
 /// <summary>The permissions of a role.</summary>
 internal sealed class RolePermissions() : SortedDictionary<AccessRange, Rights>(AccessRange.Order)
 {
+    public bool ExcludesSecrets { get; set; }
+
+    public bool Audits { get; set; }
+
     public Rights RightsOf(AccessRange range) => TryGetValue(range, out var rights) ? rights : Rights.None;
 
     public void Grant(AccessRange range, Rights rights) => this[range] = RightsOf(range) | rights;
@@ -62,6 +66,9 @@ internal sealed class AccessPolicy
     public bool Holds(string user, string role) =>
         Users.TryGetValue(user, out var roles) && roles.Contains(role);
 
-    public Rights RightsOf(string role, AccessRange range) =>
-        Roles.TryGetValue(role, out var permissions) ? permissions.RightsOf(range) : Rights.None;
+    /// <summary>A role that does not exist has the permissions of a new one.</summary>
+    public RolePermissions PermissionsOf(string role) =>
+        Roles.TryGetValue(role, out var permissions) ? permissions : [];
+
+    public Rights RightsOf(string role, AccessRange range) => PermissionsOf(role).RightsOf(range);
 }

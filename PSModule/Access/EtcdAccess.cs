@@ -44,7 +44,7 @@ internal static class EtcdAccess
             return Everything;
         }
 
-        return policy.Roles.TryGetValue(role, out var permissions) ? permissions : [];
+        return policy.PermissionsOf(role);
     }
 
     /// <summary>True if the parts together leave no key of the range out.</summary>

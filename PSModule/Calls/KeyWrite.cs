@@ -12,6 +12,9 @@ internal sealed record KeyWrite(byte[] Key, byte[] Value, string? SecretType = n
 {
     public long Lease { get; init; }
 
+    /// <inheritdoc cref="NewSecret.RotateBy"/>
+    public long RotateBy { get; init; }
+
     /// <summary>True if the key is removed instead. A queue has either only removals or none.</summary>
     public bool IsRemoval { get; init; }
 
@@ -41,8 +44,7 @@ internal sealed record KeyWrite(byte[] Key, byte[] Value, string? SecretType = n
     public static async Task<List<PutRequest>> PrepareAsync(
         ClusterClient client, IReadOnlyList<KeyWrite> writes, Call call)
     {
-        var secrets = writes.Where(static one => one.SecretType is not null)
-            .Select(static one => new NewSecret { Key = one.Key, Value = one.Value, Type = one.SecretType! });
+        var secrets = writes.Where(static one => one.SecretType is not null).Select(one => one.ToSecret());
         Queue<byte[]> references =
             new(await new SecretClient(client, call).StoreAsync([.. secrets]).ConfigureAwait(false));
         return
@@ -56,6 +58,13 @@ internal sealed record KeyWrite(byte[] Key, byte[] Value, string? SecretType = n
         ];
     }
 
+    /// <summary>Returns this write as a secret. A plain value from a file is text if it is UTF-8.</summary>
+    public NewSecret ToSecret() =>
+        new() { Key = Key, Value = Value, Type = SecretType ?? TypeOf(Value), RotateBy = RotateBy };
+
+    private static string TypeOf(byte[] bytes) =>
+        KvText.IsText(KvText.Decode(bytes)) ? SecretValues.Text : SecretValues.Bytes;
+
     private static KeyWrite Secret(byte[] key, byte[] bytes, bool isText)
     {
         if (bytes.Length == 0)
@@ -64,8 +73,7 @@ internal sealed record KeyWrite(byte[] Key, byte[] Value, string? SecretType = n
                 $"The secret for '{KvText.Decode(key)}' is empty. Check that its variable is set."));
         }
 
-        var isUtf8 = isText && KvText.IsText(KvText.Decode(bytes));
-        return new(key, bytes, isUtf8 ? SecretValues.Text : SecretValues.Bytes);
+        return new(key, bytes, isText ? TypeOf(bytes) : SecretValues.Bytes);
     }
 
     /// <summary>NetworkCredential would cut the text at its first zero character.</summary>

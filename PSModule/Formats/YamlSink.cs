@@ -75,6 +75,9 @@ internal static class YamlSink
             case byte[] value:
                 yaml.Emit(Content(value));
                 break;
+            case bool flag:
+                yaml.Emit(new Scalar(flag ? "true" : "false"));
+                break;
             case string text:
                 yaml.Emit(Text(text, ScalarStyle.DoubleQuoted));
                 break;

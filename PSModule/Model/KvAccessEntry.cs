@@ -27,6 +27,9 @@ public sealed class KvAccessEntry
     /// <summary>True for Write and ReadWrite.</summary>
     public bool CanWrite => _entry.Writes;
 
+    /// <summary>False if the role excludes secrets. It then shows only that a key is a secret.</summary>
+    public bool IncludesSecrets => !_entry.ExcludesSecrets;
+
     /// <summary>The keys of the permission, such as shop/ for a folder, or * for all keys.</summary>
     public string Keys => KeyBytes.Show(_entry.Key, _entry.RangeEnd);
 

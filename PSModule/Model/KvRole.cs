@@ -8,9 +8,11 @@ namespace Kv.PowerShell.Model;
 /// <summary>A role and its permissions.</summary>
 public sealed class KvRole : KvClusterItem, IEquatable<KvRole>
 {
-    internal KvRole(string name, Permission[] permissions)
+    internal KvRole(string name, Permission[] permissions, string[] options)
     {
         Name = name;
+        ExcludesSecrets = options.Contains(RoleOption.ExcludeSecrets);
+        IsAuditor = options.Contains(RoleOption.Audit);
         Permission = [.. permissions.Select(p => new KvPermission(name, p))];
     }
 
@@ -19,6 +21,13 @@ public sealed class KvRole : KvClusterItem, IEquatable<KvRole>
 
     /// <summary>The permissions. The role root has all permissions, which are not listed.</summary>
     public KvPermission[] Permission { get; }
+
+    /// <summary>True if the permissions do not apply to secrets.</summary>
+    public bool ExcludesSecrets { get; }
+
+    /// <summary>True if the role may review users, settings, the audit log and the readers of
+    /// secrets.</summary>
+    public bool IsAuditor { get; }
 
     /// <summary>Binds a piped role to -Role of Grant-KvRole, where Name would mean the user.</summary>
     internal string RoleName => Name;

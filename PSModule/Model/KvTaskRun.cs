@@ -51,7 +51,7 @@ public sealed class KvTaskRun : KvClusterItem
     /// <summary>Null if the run continues, or if its machine could not report an end.</summary>
     public DateTime? End => _run.End?.ToLocalTime();
 
-    /// <summary>The first 200 characters of the error.</summary>
+    /// <summary>The kind and the place of the error. Get-KvTaskRun -Output has its message.</summary>
     public string? Error => _run.Error;
 
     /// <summary>The task and the occurrence.</summary>

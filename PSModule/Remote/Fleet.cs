@@ -32,7 +32,7 @@ internal interface IConsole
     void Pause(TimeSpan time);
 
     /// <summary>Writes a new file that only the user can read, through a temporary one.</summary>
-    void CreateFile(string path, Action<string> write);
+    void CreateFile(string path, Action<string> write, bool mayReplace = false);
 }
 
 /// <summary>The machines of one command, and the connections to their members.</summary>

@@ -39,4 +39,7 @@ internal sealed class AuthListResponse : Response
 
     [JsonProperty("perm")]
     public Permission[] Permissions { get; set; } = [];
+
+    /// <summary>The options of a role; see <see cref="RoleOption"/>.</summary>
+    public string[] Options { get; set; } = [];
 }

@@ -110,6 +110,17 @@ internal sealed record RoleAddRequest(string Name) : ApiRequest<Response>
     public override IEnumerable<string> Subjects() => [$"role '{Name}'"];
 }
 
+/// <summary>Changes the options of a role. etcd does not have this call.</summary>
+internal sealed record RoleSetRequest(string Role, string[] Enable, string[] Disable) : ApiRequest<Response>
+{
+    public override Route Route => Route.Once("SetRole", "/v3/security/role");
+
+    [JsonProperty("is_new")]
+    public bool IsNew { get; init; }
+
+    public override IEnumerable<string> Subjects() => [$"role '{Role}'"];
+}
+
 internal sealed record RoleDeleteRequest(string Role) : ApiRequest<Response>
 {
     public override Route Route => Route.Once("RoleDelete", "/v3/auth/role/delete");

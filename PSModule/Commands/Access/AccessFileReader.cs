@@ -114,7 +114,11 @@ internal sealed class AccessFileReader(AccessPolicy current, bool deletes)
     private void ReadRole(Entry role)
     {
         var permissions = new RolePermissions();
-        foreach (var section in Fields(role, $"the role '{role.Name}'", "read", "write", "readwrite"))
+        var owner = $"the role '{role.Name}'";
+        var fields = Fields(role, owner, "read", "write", "readwrite", "secrets", "audit");
+        permissions.ExcludesSecrets = ReadFlag(fields.Find(static one => one.Name == "secrets")) == false;
+        permissions.Audits = ReadFlag(fields.Find(static one => one.Name == "audit")) == true;
+        foreach (var section in fields.Where(static one => one.Name is not ("secrets" or "audit")))
         {
             var rights = (Rights)Enum.Parse(typeof(Rights), section.Name, ignoreCase: true);
             foreach (var range in Items(section).Select(ReadRange).OfType<AccessRange>())
@@ -126,12 +130,25 @@ internal sealed class AccessFileReader(AccessPolicy current, bool deletes)
         if (role.Name == AccessPolicy.Root)
         {
             Require(
-                permissions.Count == 0, role, "the role root always has all permissions, so omit it here");
+                permissions is { Count: 0, ExcludesSecrets: false, Audits: false }, role,
+                "the role root always has all permissions, so omit it here");
             return;
         }
 
         RequireName(role, current.Roles.ContainsKey(role.Name), _roleSpellings);
         _policy.Roles[role.Name] = permissions;
+    }
+
+    /// <summary>Returns null if the field is missing or invalid.</summary>
+    private bool? ReadFlag(Entry? field)
+    {
+        if (field is null)
+        {
+            return null;
+        }
+
+        var isFlag = bool.TryParse(KvText.Decode(field.Value ?? []), out var value);
+        return Require(isFlag, field, $"'{field.Name}' must be true or false") ? value : null;
     }
 
     private void ReadUser(Entry user)

@@ -22,7 +22,21 @@ internal static class AccessFileWriter
                permissions.Where(one => one.Value == rights).Select(static one => Of(one.Key)).ToList()
            where ranges.Count > 0
            select (rights.ToString().ToLowerInvariant(), (object)ranges),
+        .. OptionsOf(permissions),
     ];
+
+    private static IEnumerable<(string, object)> OptionsOf(RolePermissions role)
+    {
+        if (role.ExcludesSecrets)
+        {
+            yield return ("secrets", false);
+        }
+
+        if (role.Audits)
+        {
+            yield return ("audit", true);
+        }
+    }
 
     private static object Of(AccessRange range)
     {

@@ -1,5 +1,6 @@
 using System.Management.Automation;
 using Kv.PowerShell.Access;
+using Kv.PowerShell.Client.Json;
 using Kv.PowerShell.Errors;
 using Kv.PowerShell.Model;
 using Kv.PowerShell.Values;
@@ -19,12 +20,19 @@ public sealed class GetKvAccessCommand : KvConnectedCommandBase
     [NameTransformation]
     public string? Key { get; set; }
 
+    /// <summary>Lists only the permissions of this user. Without a key, it lists all of them.</summary>
+    [Parameter]
+    [Alias("User")]
+    [NotEmpty]
+    [ArgumentCompleter(typeof(KvUserCompleter))]
+    public string? UserName { get; set; }
+
     private protected override bool IsLookup => true;
 
     private protected override void ProcessItem() => Try(Key, () =>
     {
         var range = Key is null ? null : KeyRange.KeyOrFolder(Key, isTyped: !IsPiped(nameof(Key)));
-        var entries = List(range);
+        var entries = UserName is null ? List(range) : ListOfUser(UserName, range);
         var doubt = Send(
             (client, call) => new SecurityClient(client.Core, call).CheckKeyAsync(range?.Start, range?.End));
         if (doubt is not null)
@@ -38,6 +46,17 @@ public sealed class GetKvAccessCommand : KvConnectedCommandBase
         }
     });
 
+    private List<AccessEntry> ListOfUser(string user, KeyRange? range)
+    {
+        var all = List(range ?? KeyRange.Prefix("")).ToList();
+
+        // A mistyped name would look like a user without access.
+        Send((client, call) => client.SendAsync(new UserGetRequest(user), call));
+        var entries = all.FindAll(entry => entry.User == user || entry.User == SecurityClient.Anyone);
+        entries.ForEach(entry => entry.IsPartial &= range is not null);
+        return entries;
+    }
+
     private IEnumerable<AccessEntry> List(KeyRange? range)
     {
         try
@@ -48,8 +67,8 @@ public sealed class GetKvAccessCommand : KvConnectedCommandBase
         }
         catch (KvException failure) when (failure.ErrorId == KvErrorId.PermissionDenied)
         {
-            failure.Advice =
-                "Only root can list other users. Without a key, Get-KvAccess lists your own permissions.";
+            failure.Advice = "Only root and auditors can list other users. Without a key, Get-KvAccess "
+                + "lists your own permissions.";
             throw;
         }
         catch (KvException failure) when (failure.Code == KvStatusCode.Unimplemented && range is not null)

@@ -30,6 +30,6 @@ public sealed class GetKvRoleCommand : KvReadCommandBase
     private void Read(string name)
     {
         var answer = Send((client, call) => client.SendAsync(new RoleGetRequest(name), call));
-        WriteObject(new KvRole(name, answer.Permissions));
+        WriteObject(new KvRole(name, answer.Permissions, answer.Options));
     }
 }

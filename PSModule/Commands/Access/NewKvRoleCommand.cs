@@ -17,12 +17,39 @@ public sealed class NewKvRoleCommand : KvConnectedCommandBase
     [NameTransformation]
     public string[] Name { get; set; } = [];
 
+    /// <summary>Keeps the permissions of the roles from applying to secrets.</summary>
+    [Parameter]
+    public SwitchParameter ExcludeSecrets { get; set; }
+
+    /// <summary>Lets the roles review users, settings, the audit log and the readers of secrets.</summary>
+    [Parameter]
+    [UnsetTransformation(false)]
+    public SwitchParameter Audit { get; set; }
+
     private protected override void ProcessItem() => ForEach(Name, name =>
     {
         AccessPolicy.RequireName(name);
-        if (ConfirmAndSend($"role '{name}'", "Add", new RoleAddRequest(name)))
+        string[] options = [.. ListOptions()];
+        ApiRequest<Response> request = options.Length == 0
+            ? new RoleAddRequest(name)
+            : new RoleSetRequest(name, options, []) { IsNew = true };
+        if (ShouldProcess($"role '{name}'", "Add"))
         {
-            WriteObject(new KvRole(name, []));
+            Send((client, call) => client.RunAsync(request, call));
+            WriteObject(new KvRole(name, [], options));
         }
     });
+
+    private IEnumerable<string> ListOptions()
+    {
+        if (ExcludeSecrets)
+        {
+            yield return RoleOption.ExcludeSecrets;
+        }
+
+        if (Audit)
+        {
+            yield return RoleOption.Audit;
+        }
+    }
 }

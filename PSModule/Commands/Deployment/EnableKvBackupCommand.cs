@@ -28,6 +28,11 @@ public sealed class EnableKvBackupCommand : RolloutCommandBase
     [NotEmpty]
     public string? BackupKeyFile { get; set; }
 
+    /// <summary>Encrypts with a new key from now on. The key file keeps the earlier keys, which the older
+    /// restore points need.</summary>
+    [Parameter(ParameterSetName = Encrypted)]
+    public SwitchParameter NewKey { get; set; }
+
     /// <summary>Does not encrypt the backup.</summary>
     [Parameter(ParameterSetName = nameof(NoEncryption), Mandatory = true)]
     [UnsetTransformation(false)]
@@ -53,7 +58,7 @@ public sealed class EnableKvBackupCommand : RolloutCommandBase
             HasNodePath = NodePath is not null,
             RestartsAll = facts.Ready.Any(m => m.Backup.Destination == Destination && IsFailing(m)),
         };
-        var plan = BackupPlan.For(facts, request, backup, keyFile, File.Exists(keyFile));
+        var plan = BackupPlan.For(facts, request, backup, keyFile, File.Exists(keyFile) && !NewKey);
         if (Execute(fleet, plan)?.Backup.Status is not { } status)
         {
             return null;
@@ -66,11 +71,16 @@ public sealed class EnableKvBackupCommand : RolloutCommandBase
             fleet.Console.Await(fleet.AccessTo(m).BackupAsync(m)).Problem.Length > 0;
     }
 
-    private static byte[] FindKey(ClusterFacts facts, string path) => File.Exists(path)
-        ? BackupTarget.ReadKey(path)
-        : facts.Machines.Select(m => m.Backup.Key).FirstOrDefault(key => key is not null) ?? NewKey();
+    /// <summary>Returns the content of the key file, with the newest key first.</summary>
+    private byte[] FindKey(ClusterFacts facts, string path)
+    {
+        var known = File.Exists(path)
+            ? BackupTarget.ReadKey(path)
+            : facts.Machines.Select(m => m.Backup.Key).FirstOrDefault(key => key is not null);
+        return NewKey || known is null ? [.. CreateKey(), .. known ?? []] : known;
+    }
 
-    private static byte[] NewKey()
+    private static byte[] CreateKey()
     {
         var key = new byte[32];
         using var random = RandomNumberGenerator.Create();

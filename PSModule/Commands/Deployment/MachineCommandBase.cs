@@ -104,7 +104,8 @@ public abstract class MachineCommandBase : KvCommandBase, IConsole
 
     void IConsole.Pause(TimeSpan time) => Pause(time);
 
-    void IConsole.CreateFile(string path, Action<string> write) => WriteFile(path, false, write);
+    void IConsole.CreateFile(string path, Action<string> write, bool mayReplace) =>
+        WriteFile(path, mayReplace, write);
 
     private protected override void ProcessItem() => _sessions.AddRange(Session);
 

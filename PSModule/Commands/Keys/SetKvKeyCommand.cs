@@ -76,6 +76,12 @@ public sealed class SetKvKeyCommand : KvConnectedCommandBase, ICommented
     [Parameter]
     public SwitchParameter Secret { get; set; }
 
+    /// <summary>When the secret should be rotated: a date, or a duration such as 90d. The date deletes
+    /// nothing.</summary>
+    [Parameter]
+    [DueDateTransformation]
+    public DateTime? RotateBy { get; set; }
+
     /// <summary>Stores the value as JSON.</summary>
     [Parameter]
     public SwitchParameter AsJson { get; set; }
@@ -184,7 +190,7 @@ public sealed class SetKvKeyCommand : KvConnectedCommandBase, ICommented
         var put = KvValue.Plain(value) is KvSecretValue copied
             ? new KeyWrite(key, copied.ReferenceFor(Used))
             : KeyWrite.Of(key, value, Secret, AsJson, Depth);
-        put = put with { Lease = LeaseId };
+        put = put with { Lease = LeaseId, RotateBy = RotationOf(put) };
         if (isOnlyValue)
         {
             _onlyPut = put;
@@ -264,6 +270,18 @@ public sealed class SetKvKeyCommand : KvConnectedCommandBase, ICommented
             throw OriginChoice.Ambiguous(
                 $"The key '{Key}' comes from {origin}, but the default connection is {Used}.");
         }
+    }
+
+    private long RotationOf(KeyWrite write)
+    {
+        if (RotateBy is not { } date)
+        {
+            return 0;
+        }
+
+        return write.SecretType is null
+            ? throw KvValueException.Conflict("-RotateBy needs a new secret: a SecureString, or -Secret.")
+            : new DateTimeOffset(date).ToUnixTimeMilliseconds();
     }
 
     /// <summary>The typed or piped value.</summary>

@@ -12,6 +12,9 @@ namespace Kv.PowerShell.Commands;
 [OutputType(typeof(KvMember))]
 public sealed class OptimizeKvStorageCommand : MemberSelectionCommandBase
 {
+    /// <summary>A member rewrites all of its data.</summary>
+    private static readonly TimeSpan MemberTimeout = TimeSpan.FromHours(1);
+
     private readonly List<(KvMember Member, KvConnection Connection)> _chosen = [];
 
     private protected override void Change(KvMember member) => _chosen.Add((member, Used));
@@ -39,7 +42,9 @@ public sealed class OptimizeKvStorageCommand : MemberSelectionCommandBase
             }
 
             var request = new DefragmentRequest();
-            Send((client, call) => MemberSurvey.AtAsync(member, e => client.SendToAsync(e, request, call)));
+            Send(
+                (client, call) => MemberSurvey.AtAsync(member, e => client.SendToAsync(e, request, call)),
+                GivenTimeout ?? MemberTimeout);
             if (PassThru)
             {
                 WriteObject(member);

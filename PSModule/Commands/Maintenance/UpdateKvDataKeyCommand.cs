@@ -25,6 +25,11 @@ public sealed class UpdateKvDataKeyCommand : KvClusterCommandBase
             WriteWarning(DataKeyFile.Continued);
         }
 
+        if (reply.IsInBackup)
+        {
+            WriteWarning(DataKeyFile.InBackup);
+        }
+
         WriteWarning(DataKeyFile.Outdated("Save-KvDataKey"));
     }
 }

@@ -9,13 +9,13 @@ namespace Kv.PowerShell.Commands;
 
 /// <summary>Reads the current versions of secrets.</summary>
 [Cmdlet(VerbsCommon.Get, "KvSecret")]
-[OutputType(typeof(SecureString), typeof(string), typeof(byte[]))]
+[OutputType(typeof(SecureString), typeof(string), typeof(byte[]), typeof(KvSecretInfo))]
 public sealed class GetKvSecretCommand : KvConnectedCommandBase
 {
     /// <summary>The limit of .NET, in characters.</summary>
     private const int SecureLengthMax = 65_536;
 
-    /// <summary>The exact names of the keys.</summary>
+    /// <summary>The exact names of the keys, or with -Prefix their prefixes.</summary>
     [Parameter(
         Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
     [Alias("LiteralKey")]
@@ -33,6 +33,19 @@ public sealed class GetKvSecretCommand : KvConnectedCommandBase
     [Parameter]
     public SwitchParameter AsBytes { get; set; }
 
+    /// <summary>Returns the origin and the readers of each secret, and does not read its text.</summary>
+    [Parameter]
+    public SwitchParameter Info { get; set; }
+
+    /// <summary>Selects all secrets that begin with -Key. It needs -Info.</summary>
+    [Parameter]
+    [UnsetTransformation(false)]
+    public SwitchParameter Prefix { get; set; }
+
+    /// <summary>Makes GitHub Actions or Azure Pipelines hide the text in the log of the job.</summary>
+    [Parameter]
+    public SwitchParameter Mask { get; set; }
+
     /// <summary>Returns the type and the value. Only for the module's SecretManagement vault.</summary>
     [Parameter(DontShow = true)]
     public SwitchParameter AsVaultEntry { get; set; }
@@ -46,12 +59,58 @@ public sealed class GetKvSecretCommand : KvConnectedCommandBase
 
     private protected override void ProcessItem()
     {
-        if (new[] { AsPlainText, AsBytes, AsVaultEntry }.Count(static form => form) > 1)
+        if (FindConflict() is { } conflict)
         {
-            End(KvValueException.Conflict("Only one of -AsPlainText and -AsBytes can be used."), Key);
+            End(KvValueException.Conflict(conflict), Key);
         }
 
-        ForEach(Key, key => WriteObject(Convert(Read(key), key)));
+        if (Info)
+        {
+            var isTyped = !IsPiped(nameof(Key));
+            ForEach(Key, key => Describe(Prefix ? KeyRange.UserPrefix(key, isTyped) : OneKey(key, isTyped)));
+        }
+        else
+        {
+            ForEach(Key, key => WriteObject(Convert(Read(key), key)));
+        }
+    }
+
+    private static KeyRange OneKey(string key, bool isTyped) => KeyRange.OneKey(key, isTyped, "Add -Prefix.");
+
+    private static LogMasks? FindMasks() => LogMasks.Find(Environment.GetEnvironmentVariable);
+
+    private string? FindConflict()
+    {
+        if (new[] { AsPlainText, AsBytes, AsVaultEntry, Info }.Count(static form => form) > 1)
+        {
+            return "Only one of -AsPlainText, -AsBytes and -Info can be used.";
+        }
+
+        if (Prefix && !Info)
+        {
+            return "-Prefix needs -Info, so that no single command prints a folder of secrets.";
+        }
+
+        if (Mask && (Info || AsBytes))
+        {
+            return "-Mask hides text, and cannot be used with -Info or -AsBytes.";
+        }
+
+        return Mask && FindMasks() is null ? $"-Mask {LogMasks.Unavailable}." : null;
+    }
+
+    private void Describe(KeyRange range)
+    {
+        var secrets =
+            Send((client, call) => new SecretClient(client.Core, call).ListAsync(range.Start, range.End));
+        if (secrets.Count == 0 && range.IsSingle)
+        {
+            var message = $"The {range.Description} does not exist, or is not a secret.";
+            throw new KvNotFoundException(KvErrorId.SecretNotFound, message);
+        }
+
+        SecretReaders.DescribeDoubts(secrets).Select(Printable.Line).ToList().ForEach(WriteWarning);
+        secrets.ForEach(secret => WriteObject(new KvSecretInfo(secret)));
     }
 
     private StoredSecret Read(string key)
@@ -82,6 +141,12 @@ public sealed class GetKvSecretCommand : KvConnectedCommandBase
         if (!KvText.IsText(text))
         {
             throw Unfit($"The secret '{key}' is not text. Add -AsBytes.");
+        }
+
+        if (Mask)
+        {
+            // The streams of PowerShell could end in a variable or a transcript.
+            FindMasks()!.CommandsFor(text).ToList().ForEach(Console.Out.WriteLine);
         }
 
         if (AsPlainText)

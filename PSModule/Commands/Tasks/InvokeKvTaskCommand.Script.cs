@@ -51,6 +51,20 @@ public sealed partial class InvokeKvTaskCommand
         _ => null,
     };
 
+    /// <summary>The id of an error is no kind, because that of a thrown text is the text.</summary>
+    private static string Summarize(Exception problem, ErrorRecord? error)
+    {
+        if (error?.InvocationInfo is not { ScriptLineNumber: > 0 } place)
+        {
+            return TaskFailure.Describe(problem.GetType().Name, place: null);
+        }
+
+        var cause = problem is ActionPreferenceStopException ? error.Exception : problem;
+        var file = string.IsNullOrEmpty(place.ScriptName) ? "" : $"{Path.GetFileName(place.ScriptName)}, ";
+        return TaskFailure.Describe(
+            cause.GetType().Name, FormattableString.Invariant($"{file}line {place.ScriptLineNumber}"));
+    }
+
     private static void KeepError(OutputTail output, string message, ErrorRecord? error)
     {
         output.AddLine(message);
@@ -78,7 +92,7 @@ public sealed partial class InvokeKvTaskCommand
     /// exceptions pass.</summary>
     private string? Run(TaskTurn turn, KvCall call)
     {
-        var (error, isStopped, obstacle) = ((string?)null, true, (string?)null);
+        var (error, isStopped, obstacle) = ((string?)null, true, (TaskNotStartedException?)null);
         try
         {
             SessionState.PSVariable.Set(ExitCodeVariable, 0);
@@ -93,7 +107,7 @@ public sealed partial class InvokeKvTaskCommand
         catch (TaskNotStartedException problem)
         {
             // Giving the attempt back throws the error for the caller.
-            obstacle = problem.Message;
+            obstacle = problem;
             throw;
         }
         catch (ExitException exit)
@@ -104,14 +118,15 @@ public sealed partial class InvokeKvTaskCommand
         catch (Exception problem) when (problem is not (PipelineStoppedException or FlowControlException))
         {
             var record = (problem as RuntimeException)?.ErrorRecord;
-            (error, isStopped) = (record?.ToString() ?? problem.Message, false);
-            KeepError(turn.Output, error, record);
+            var text = record?.ToString() ?? problem.Message;
+            (error, isStopped) = (Summarize(problem, record), false);
+            KeepError(turn.Output, text, record);
             if (AdviseOn(record) is not { } advice)
             {
                 throw;
             }
 
-            var message = $"The task '{Name}' has failed. {error.TrimEnd('.')}. {advice}";
+            var message = $"The task '{Name}' has failed. {text.TrimEnd('.')}. {advice}";
             throw new KvValueException(
                 KvErrorId.TaskFailed, ErrorCategory.OperationStopped, message, problem);
         }

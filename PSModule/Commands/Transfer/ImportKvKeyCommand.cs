@@ -33,6 +33,10 @@ public sealed class ImportKvKeyCommand : KeyFileCommandBase
     [UnsetTransformation(false)]
     public SwitchParameter IncludeLeased { get; set; }
 
+    /// <summary>Stores all values as secrets.</summary>
+    [Parameter]
+    public SwitchParameter Secret { get; set; }
+
     private protected override void EndCommand() => Try(string.Join(", ", Files), () => Reading(() =>
     {
         var prefix = new KeyPrefix(Prefix, Separator);
@@ -82,15 +86,13 @@ public sealed class ImportKvKeyCommand : KeyFileCommandBase
         var writes = ShouldProcess(Used.ToString(), $"Import {total} keys of {export.FullName}");
         foreach (var part in parts.Where(_ => !writes || limit is not null))
         {
-            // A check must not store secrets, and the cluster accepts no other reference.
-            var plain = part.Where(static row => row.SecretType is null);
-            Check(PlanChange(IntentOf([.. plain.Select(static row => RowOf(row.Key, row.Value))], null)));
+            Check(part, layers: null);
         }
 
         if (writes)
         {
             writer.Total = total;
-            var written = parts.Sum(part => (long)Write(writer, Prepare(writer, part), null).Count);
+            var written = parts.Sum(part => (long)Write(writer, part, null).Count);
             WriteObject(new KvExport(export.FullName, written, export.Revision));
         }
 
@@ -99,18 +101,12 @@ public sealed class ImportKvKeyCommand : KeyFileCommandBase
                 .Select(row => row with { Key = KvText.Encode(prefix.KeyOf(KvText.Decode(row.Key))) });
     }
 
-    private static KeyValue RowOf(byte[] key, byte[] value) => new() { Key = key, Value = value };
-
-    private List<KeyValue> Prepare(ChangeWriter writer, List<KeyWrite> part) =>
-        Run(writer, call => KeyWrite.PrepareAsync(Used.Client.Core, part, call))
-            .ConvertAll(static put => RowOf(put.Key, put.Value));
-
     private void ImportLayers(KeyLayers layers)
     {
-        var (writer, rows) = (NewWriter(), layers.Rows());
+        var (writer, rows) = (NewWriter(), layers.Rows().ConvertAll(row => new KeyWrite(row.Key, row.Value)));
         if (!ShouldProcess(Used.ToString(), $"Import {rows.Count} keys of {string.Join(", ", Files)}"))
         {
-            Check(PlanChange(IntentOf(rows, layers)));
+            Check(rows, layers);
             return;
         }
 
@@ -119,9 +115,26 @@ public sealed class ImportKvKeyCommand : KeyFileCommandBase
             file => WriteObject(new KvExport(file.Path, byFile[file.Path].Count(), file.Revision)));
     }
 
-    private List<Difference> Write(ChangeWriter writer, List<KeyValue> rows, KeyLayers? layers) =>
-        Run(writer, call => writer.WriteAsync(IntentOf(rows, layers), call));
+    private void Check(List<KeyWrite> rows, KeyLayers? layers)
+    {
+        var secrets = new PendingSecrets();
+        Check(secrets.ForCheck(PlanChange(IntentOf(rows, layers, secrets))));
+    }
 
-    private ImportIntent IntentOf(List<KeyValue> rows, KeyLayers? layers) =>
-        new(rows) { KeepsExisting = IfAbsent, TakesOverExpiring = IncludeLeased, Shape = layers };
+    private List<Difference> Write(ChangeWriter writer, List<KeyWrite> rows, KeyLayers? layers) =>
+        Run(writer, call => writer.WriteAsync(IntentOf(rows, layers, writer.Secrets), call));
+
+    private ImportIntent IntentOf(List<KeyWrite> rows, KeyLayers? layers, PendingSecrets secrets)
+    {
+        return new(rows.ConvertAll(RowOf))
+        {
+            KeepsExisting = IfAbsent,
+            TakesOverExpiring = IncludeLeased,
+            Shape = layers,
+        };
+
+        KeyValue RowOf(KeyWrite row) => Secret || row.SecretType is not null
+            ? secrets.RowOf(row.ToSecret())
+            : new() { Key = row.Key, Value = row.Value };
+    }
 }

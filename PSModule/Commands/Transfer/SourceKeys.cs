@@ -17,6 +17,10 @@ internal sealed class SourceKeys(string source, string destination, string separ
 
     public bool ExcludesSecrets { get; init; }
 
+    /// <summary>The keys below the destination that are not secrets, although those of the source
+    /// are.</summary>
+    public List<string> MissingSecrets { get; } = [];
+
     /// <summary>Returns the one folder that the source prefixes of a sync name.</summary>
     /// <exception cref="KvValueException">It cannot be synced to the prefix.</exception>
     public static string FolderOf(IReadOnlyCollection<string> sources, string prefix, string separator)
@@ -54,6 +58,10 @@ internal sealed class SourceKeys(string source, string destination, string separ
             throw new KvValueException(KvErrorId.KeyNotFound, ErrorCategory.ObjectNotFound, message);
         }
 
+        var secrets = rows.Where(PlanRules.IsSecret).Select(CopyOf).ToList();
+        var present = await new KeyReader(client, call).ReadKeysAsync(secrets.Select(KvText.Encode))
+            .ConfigureAwait(false);
+        MissingSecrets.AddRange(secrets.Except(present.Where(PlanRules.IsSecret).Select(PlanRules.NameOf)));
         var entries = rows.ConvertAll(EntryOf);
         return new(source, [.. Lists(entries), .. entries]);
 
@@ -61,6 +69,8 @@ internal sealed class SourceKeys(string source, string destination, string separ
             new RangePager(client, KeyRanges.OfPrefix(KvText.Encode(source)))
                 .ReadAllAsync(call, row => (IncludesLeased || row.Lease == 0) && !OwnKeys.Contains(row));
     }
+
+    private string CopyOf(KeyValue row) => destination + KvText.Decode(row.Key).Substring(source.Length);
 
     /// <summary>The password of one environment must not replace that of another by default.</summary>
     private FileEntry EntryOf(KeyValue row)
@@ -71,7 +81,7 @@ internal sealed class SourceKeys(string source, string destination, string separ
             throw KeyFile.Invalid($"The source '{source}', at '{key}': {limit}.");
         }
 
-        var copy = destination + key.Substring(source.Length);
+        var copy = CopyOf(row);
         if (!SecretValues.IsReference(row.Value))
         {
             return new(copy, EntryKind.Value, row.Value, 0);

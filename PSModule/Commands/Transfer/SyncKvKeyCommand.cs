@@ -242,6 +242,11 @@ public sealed partial class SyncKvKeyCommand : KeyFileCommandBase
         };
         var layers = new KeyLayers(Separator);
         layers.Add([Send((client, call) => keys.ReadAsync(client.Core, call))]);
+        foreach (var key in keys.MissingSecrets.Select(Printable.Line))
+        {
+            WriteWarning($"The destination lacks the secret '{key}'. Write it with Set-KvKey -Secret.");
+        }
+
         Sync($"the prefix '{source}'", layers.Rows(), layers);
     }
 

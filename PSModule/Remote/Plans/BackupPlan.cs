@@ -4,14 +4,14 @@ using Kv.PowerShell.Errors;
 
 namespace Kv.PowerShell.Remote;
 
-/// <summary>Turns on the backup, or changes its destination or credentials.</summary>
+/// <summary>Turns on the backup, or changes its destination, key or credentials.</summary>
 internal static class BackupPlan
 {
     /// <param name="facts">The cluster.</param>
     /// <param name="request">The programs and other settings.</param>
     /// <param name="backup">Without credentials, the machines' are used.</param>
     /// <param name="keyFile">Where this computer keeps the key.</param>
-    /// <param name="hasKeyFile">Whether that file exists.</param>
+    /// <param name="hasKeyFile">Whether that file has all keys of the backup.</param>
     public static Plan For(
         ClusterFacts facts, UpdateRequest request, BackupTarget backup, string keyFile, bool hasKeyFile)
     {
@@ -28,15 +28,19 @@ internal static class BackupPlan
         Require.None(
             from machine in current.Where(m => backup.Key is null && m.Backup.Key is not null).Take(1)
             select $"{machine}: that backup is encrypted. Choose another -Destination.");
+        var withOtherKeys = facts.Machines
+            .Where(m => backup.Key is not null && m.Backup.Key is not null)
+            .Where(m => !BackupTarget.KeysIn(m.Backup.Key).SequenceEqual(BackupTarget.KeysIn(backup.Key)))
+            .ToList();
         Require.None(
-            from machine in facts.Machines
-            where backup.Key is not null && machine.Backup.Key is not null
-            where !BackupTarget.KeysIn(machine.Backup.Key).SequenceEqual(BackupTarget.KeysIn(backup.Key))
+            from machine in withOtherKeys
+            where BackupTarget.KeysIn(machine.Backup.Key).Except(BackupTarget.KeysIn(backup.Key)).Any()
             select $"{machine}: {machine.BackupKeyFile} differs from {keyFile}. Specify a copy of the "
                 + "cluster's key, or a new file, with -BackupKeyFile.");
 
-        // A service sees a new folder or new credentials only after a restart.
+        // A service sees a new folder, key or credentials only after a restart.
         var restartsAll = request.RestartsAll
+            || withOtherKeys.Count > 0
             || backup.Credentials is not null
             || current.Any(m => m.CanBackUp == Answer.No);
         Installation[] all =

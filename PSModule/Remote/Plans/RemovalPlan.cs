@@ -93,9 +93,9 @@ internal static class RemovalPlan
 
     /// <summary>Returns the warning for a machine that is removed without a session.</summary>
     public static string LeftBehind(string name) =>
-        $"{name} still has the data and the keys. If you no longer control it, run Update-KvClusterKey. If "
-        + "it returns, run Remove-KvMachine with a session to it, which deletes the keys and shows how to "
-        + "delete the data.";
+        $"{name} still has the data and the keys. If you no longer control it, run Update-KvClusterKey, and "
+        + "take the other steps for a stolen machine in docs/secrets.md. If it returns, run Remove-KvMachine "
+        + "with a session to it, which deletes the keys and shows how to delete the data.";
 
     /// <summary>Returns the reasons why the cluster would have no quorum without a member.</summary>
     public static string[] Risks(ClusterFacts facts, MemberFacts member)

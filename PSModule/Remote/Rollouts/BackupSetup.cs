@@ -23,7 +23,8 @@ internal sealed class BackupSetup(Fleet fleet)
     public void SaveKey(string path, byte[] key)
     {
         Directory.CreateDirectory(fleet.Record.Folder);
-        _console.CreateFile(path, part => File.WriteAllBytes(part, key));
+        // The new content has all keys of an existing file.
+        _console.CreateFile(path, part => File.WriteAllBytes(part, key), mayReplace: true);
         _console.Warn(
             $"Keep a copy of {path} in a safe place. "
             + "Without it, the backup is lost together with the machines.");

@@ -5,6 +5,7 @@ namespace Access.Tests;
 public sealed class AccessOrderTests
 {
     private static readonly string[] Names = ["a", "b", "c"];
+    private static readonly string[] Kinds = ["settings", "secrets"];
 
     [Fact]
     public void An_interrupted_sync_grants_only_what_the_earlier_state_or_the_file_grants()
@@ -29,7 +30,8 @@ public sealed class AccessOrderTests
         var policy = new AccessPolicy();
         foreach (var role in Some(Names))
         {
-            policy.Roles[role] = [];
+            policy.Roles[role] =
+                new() { ExcludesSecrets = random.Next(3) == 0, Audits = random.Next(3) == 0 };
             Some(Names).ForEach(
                 key => policy.Roles[role].Grant(new([(byte)key[0]], []), (Rights)random.Next(1, 4)));
         }
@@ -47,6 +49,11 @@ public sealed class AccessOrderTests
            from permission in policy.Roles[role]
            from right in new[] { Rights.Read, Rights.Write }
            where permission.Value.HasFlag(right)
-           select $"{user.Key} may {right} {permission.Key}",
+           from kind in Kinds
+           where kind == "settings" || !policy.Roles[role].ExcludesSecrets
+           select $"{user.Key} may {right} the {kind} in {permission.Key}",
+        .. from user in policy.Users
+           where user.Value.Any(role => policy.Roles[role].Audits)
+           select $"{user.Key} may audit",
     ];
 }

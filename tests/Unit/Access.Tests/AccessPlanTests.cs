@@ -17,6 +17,9 @@ public sealed class AccessPlanTests
     [InlineData("r= s= u:r,s", "r=a/Read s= u:r", "+r/Read -u:s")]
     [InlineData("r=a/Read u:", "r= u:r", "-r/Read +u:r")]
     [InlineData("r=a/Read s= u:", "r= s= u:s v:", "+u:s +v -r/Read")]
+    [InlineData("", "r=a/Read,plain u:r", "+r -r/Secrets +r/Read +u +u:r")]
+    [InlineData("r=a/Read,plain", "r=", "-r/Read +r/Secrets")]
+    [InlineData("r= u:r", "r=audit u:", "-u:r +r/Audit")]
     public void Additions_come_first_unless_they_would_grant_too_much(
         string stored, string file, string steps) =>
         Assert.Equal(steps, Show(Plan(stored, file, deletes: true).Steps));
@@ -25,6 +28,7 @@ public sealed class AccessPlanTests
     [InlineData("r=a/Read u:r", "", false, 2, "")]
     [InlineData("r=a/Read u:r", "r= u:", false, 2, "-u:r -r/Read")]
     [InlineData("r=a/Read u:r", "r= u:", true, 0, "")]
+    [InlineData("r=audit", "r=", false, 1, "-r/Audit")]
     public void Only_a_sync_that_deletes_may_withdraw_a_grant(
         string stored, string file, bool deletes, int kept, string withdrawn)
     {
@@ -45,6 +49,7 @@ public sealed class AccessPlanTests
     [InlineData("root:", "", false, "", false, false, "no user root")]
     [InlineData("", "root:root", false, "", false, false, null)]
     [InlineData("", "root:root", false, null, false, true, "no password")]
+    [InlineData("root:root r=audit ci:r", "root:root r=audit ci:r", true, "ci", true, false, null)]
     public void A_sync_must_leave_someone_in_charge(
         string stored, string file, bool deletes, string? caller, bool isChecked, bool isOnEtcd,
         string? refusal)
@@ -124,7 +129,7 @@ public sealed class AccessPlanTests
     private static string Show(AccessStep step)
     {
         var subject = string.Join(':', new[] { step.User, step.Role }.OfType<string>());
-        var rights = step.Range is null ? "" : $"/{step.Changed}";
+        var rights = step.IsAboutRights ? $"/{(object?)step.Ability ?? step.Changed}" : "";
         return $"{(step.Adds ? '+' : '-')}{subject}{rights}";
     }
 }

@@ -4,7 +4,8 @@ namespace Access.Tests;
 
 internal static class Policies
 {
-    /// <summary>Reads words such as anna:web,db for a user, and web=a/Read,b/Write for a role.</summary>
+    /// <summary>Reads words such as anna:web,db for a user, and web=a/Read,b/Write for a role. A role can
+    /// also have the words plain and audit.</summary>
     public static AccessPolicy Parse(string text)
     {
         var policy = new AccessPolicy();
@@ -18,7 +19,9 @@ internal static class Policies
             }
 
             var permissions = policy.Roles[parts[0]] = [];
-            foreach (var grant in parts[1..].Select(part => part.Split('/')))
+            (permissions.ExcludesSecrets, permissions.Audits) =
+                (parts.Contains("plain"), parts.Contains("audit"));
+            foreach (var grant in parts[1..].Except(["plain", "audit"]).Select(part => part.Split('/')))
             {
                 permissions.Grant(new(Encoding.UTF8.GetBytes(grant[0]), []), Enum.Parse<Rights>(grant[1]));
             }
@@ -31,6 +34,12 @@ internal static class Policies
     {
         switch (step)
         {
+            case { Ability: Ability.Secrets }:
+                state.Roles[step.Role!].ExcludesSecrets = !step.Adds;
+                break;
+            case { Ability: Ability.Audit }:
+                state.Roles[step.Role!].Audits = step.Adds;
+                break;
             case { Range: { } range, Result: Rights.None }:
                 state.Roles[step.Role!].Remove(range);
                 break;

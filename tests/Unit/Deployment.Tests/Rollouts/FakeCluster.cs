@@ -90,7 +90,7 @@ internal sealed class FakeCluster : IConsole, IAsyncDisposable
         OnPause();
     }
 
-    public void CreateFile(string path, Action<string> write) => write(path);
+    public void CreateFile(string path, Action<string> write, bool mayReplace) => write(path);
 
     public async ValueTask DisposeAsync()
     {
