@@ -15,11 +15,12 @@
 #   release     a C compiler, the tools for images, and Helm, Syft and glibc 2.28 in artifacts/release-tools; needs micromamba or conda
 #   signing     osslsigncode 2.8 or later, OpenSSL and zip; as root or with sudo
 #   arm64       a cross compiler, and glibc 2.28 in artifacts/arm64; needs micromamba or conda
+#   vault       HashiCorp Vault, in artifacts/vault; needs micromamba or conda
 #   wine        Wine 10, in artifacts/wine
 #   pwsh        the official build of PowerShell 7.6, in artifacts/pwsh; needs micromamba or conda
 #   pwsh74      PowerShell 7.4 with .NET 8, in artifacts/pwsh74; needs only the .NET SDK
 set -euo pipefail
-usage=$(sed -n '3,20s/^# //p' "$0")
+usage=$(sed -n '3,21s/^# //p' "$0")
 cd "$(dirname "$0")/../.."
 
 fail() {
@@ -127,6 +128,10 @@ install_conda() {
 
 install_pwsh() {
   [ -x artifacts/pwsh/bin/pwsh ] || from_conda_forge artifacts/pwsh powershell=7.6
+}
+
+install_vault() {
+  [ -x artifacts/vault/bin/vault ] || from_conda_forge artifacts/vault vault=2
 }
 
 install_image() {

@@ -32,7 +32,9 @@ public sealed class SecretTests(Store store) : IClassFixture<Store>
             await Expect(page.GetByText("The secret has changed.")).ToBeVisibleAsync();
             await RequireHiddenAsync(page);
 
-            await Expect(page.Locator(".facts")).ToContainTextAsync("Version2");
+            await Expect(page.Locator(".about .facts")).ToContainTextAsync("Version2");
+            await Expect(page.Locator(".readers")).ToContainTextAsync("Seen by(anyone)");
+            await Expect(page.GetByText("Others may have seen it")).ToBeVisibleAsync();
             await ClickAsync(page, "Reveal");
             await Expect(page.Locator(".details .value")).ToHaveTextAsync("marked2");
             await ClickAsync(page, "Hide");

@@ -52,6 +52,9 @@ public sealed partial class DocsTests(SharedServer shared)
         var password = (await kv.GetSecretAsync("db/password"))?.Value.ToString();
         await kv.Transaction().Put("db/user", "shop2").PutSecret("db/password", generated).CommitAsync();
         var destroyed = await kv.ClearSecretAsync("db/password");   // the earlier versions
+        var due = DateTimeOffset.Now.AddDays(90);
+        await kv.Transaction().PutSecret("db/token", generated).RotateBy(due).CommitAsync();
+        var seen = (await kv.ListSecretsAsync("db/")).Where(one => one.Readers.Contains("anna"));
         #endregion
         Assert.Equal(("first", 1), (password, destroyed));
     }

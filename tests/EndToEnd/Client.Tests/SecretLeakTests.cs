@@ -43,6 +43,12 @@ public sealed class SecretLeakTests : IDisposable
             Export-KvKey with.jsonl -Prefix app/ -IncludeSecrets
             Import-KvKey with.jsonl
             Invoke-KvTask module -Schedule '* * * * *' { $null = Get-KvSecret app/Module -AsPlainText }
+            try { Invoke-KvTask quoting -Schedule '* * * * *' { throw $env:MARK } } catch { }
+            Set-Content imported.env "Imported=$env:MARK"
+            Import-KvKey imported.env -Prefix app/ -Secret -WhatIf
+            Import-KvKey imported.env -Prefix app/ -Secret
+            Remove-Item imported.env
+            Get-KvSecret -Prefix app/ -Info | Format-List *
             $vault = @{ VaultName = 'kv'; AdditionalParameters = @{ Endpoint = $env:ENDPOINTS; Verbose = $true } }
             foreach ($version in 'first', 'second') {
                 & (Get-Module Kv) Kv.Extension\Set-Secret -Name vaulted -Secret "$env:MARK $version" @vault

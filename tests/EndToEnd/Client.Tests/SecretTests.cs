@@ -26,6 +26,22 @@ public sealed class SecretTests(SharedServer server)
     }
 
     [Fact]
+    public async Task A_list_describes_only_the_secrets_of_a_prefix()
+    {
+        var date = new DateTimeOffset(2030, 4, 1, 0, 0, 0, TimeSpan.Zero);
+        await _kv.Transaction().Put("listed/plain", "1").PutSecret("listed/a", "1").RotateBy(date)
+            .PutSecret("listed/b", "2").CommitAsync();
+
+        var secrets = await _kv.ListSecretsAsync("listed/");
+
+        Assert.Equal(
+            [("listed/a", date), ("listed/b", null)], secrets.Select(one => (one.Key, one.RotateBy)));
+        Assert.NotNull(secrets[0].Created);
+        Assert.Equal(["(anyone)"], secrets[0].Readers);
+        Assert.False(secrets[0].IsComplete);
+    }
+
+    [Fact]
     public async Task A_reference_of_only_zeros_is_a_plain_value_as_on_the_server()
     {
         var zeros = "kv-secret:" + new string('0', 32);

@@ -43,6 +43,8 @@ public sealed class SecretTests(TwoStores servers)
     [InlineData("put wrong/a marked", "marked", "takes only a key")]
     [InlineData("put wrong/a", "\n", "the secret is empty")]
     [InlineData("get wrong/a", "", "does not exist")]
+    [InlineData("put wrong/a --rotate-by=soon", "marked", "2027-04-01 or 90d")]
+    [InlineData("list wrong/a", "", "there is no secret")]
     [InlineData("clear wrong/a", "", "found no secret")]
     [InlineData("clear  --prefix", "", "the key is empty")]
     public async Task A_mistake_is_an_error_that_does_not_quote_the_secret(
@@ -88,6 +90,37 @@ public sealed class SecretTests(TwoStores servers)
         Assert.Equal((1, ""), (result.ExitCode, result.Output));
         Assert.Contains("binary/KEY has a value that is not text", result.Error, StringComparison.Ordinal);
         Assert.DoesNotContain("marked", result.Error, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("GITHUB_ACTIONS", "::add-mask::one\n::add-mask::100%25\nkvctl version")]
+    [InlineData("TF_BUILD", "##vso[task.setsecret]one\n##vso[task.setsecret]100%AZP25\nkvctl version")]
+    [InlineData("OTHER_SYSTEM", "")]
+    public async Task Exec_masks_each_line_of_a_secret_but_only_in_a_pipeline(string system, string output)
+    {
+        await PutAsync("one\r\n\r\n  100%\r\n", "masked/KEY");
+        await _ctl.RunAsync("put", "masked/PLAIN", "shown");
+        Dictionary<string, string> job =
+            new() { ["GITHUB_ACTIONS"] = "", ["TF_BUILD"] = "", [system] = "True" };
+
+        var result = await KvCtl.TryAsync(
+            job, $"--endpoints={servers.KvUrl}", "exec", "--mask", "--prefix=masked/", "--", Cli.Program,
+            "version");
+
+        Assert.Equal(output, result.Output.Split(": ")[0]);
+        Assert.Equal(output.Length > 0, result.ExitCode == 0);
+    }
+
+    [Fact]
+    public async Task A_role_shows_its_options()
+    {
+        using var json = new JsonClient(servers.KvUrl);
+        await json.PostAsync("/v3/security/role", """{"role":"auditing","is_new":true,"enable":["audit"]}""");
+
+        var shown = await _ctl.RunAsync("role", "get", "auditing");
+
+        await _ctl.RunAsync("role", "delete", "auditing");
+        Assert.StartsWith("Role auditing\nOption audit\n", shown, StringComparison.Ordinal);
     }
 
     [Fact]

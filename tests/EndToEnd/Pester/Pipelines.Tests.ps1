@@ -42,11 +42,21 @@ Describe 'A pipeline' -Tag Extended {
         try {
             $output = Invoke-Pipeline ('$env:ETCDCTL_USER = ''preview''; $env:ETCDCTL_PASSWORD = ''secret''; (./kv.ps1).Key; ' +
                 'try { $null = ./kv.ps1 -Apply } catch { $_.FullyQualifiedErrorId }; $env:ETCDCTL_USER = ''deploy''; $null = ./kv.ps1 -Apply')
+            (Get-KvRole app-reader, app-writer -Connection $root).ExcludesSecrets | Should -Be $true, $true
             $output | Should -Contain 'app/db/host'
             $output | Out-String | Should -BeLike '*KvPermissionDenied*'
             (Get-KvKey app/db/host -Connection $root).Value | Should -Be 'new'
         }
         finally { Disable-KvAuthentication -Connection $root -Confirm:$false }
+    }
+
+    It 'makes the log hide each line of a secret' {
+        Set-KvKey app/ApiKey "one`ntwo" -Secret
+        $recipe = [regex]::Match($page, '(?s)<!-- mask -->\s*```powershell\n(.*?)\n').Groups[1].Value
+        $connect = '$null = Connect-KvCluster; Remove-Item env:GITHUB_ACTIONS, env:TF_BUILD -ErrorAction Ignore'
+        $import = 'Install-PSResource'
+        Invoke-Pipeline "$import; $connect; `$env:GITHUB_ACTIONS = 'true'; $recipe" | Should -Be '::add-mask::one', '::add-mask::two'
+        Invoke-Pipeline "$import; $connect; try { $recipe`n} catch { `$_.FullyQualifiedErrorId }" | Should -BeLike 'KvParameterConflict*'
     }
 
     It 'fails when a file is damaged' -Tag Administrator, NotOnWine {

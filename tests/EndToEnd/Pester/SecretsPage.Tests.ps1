@@ -21,7 +21,8 @@ AfterAll {
 Describe "The page about an application's settings and secrets" {
     It 'works from top to bottom' {
         Set-StrictMode -Version Latest
-        $blocks | Should -HaveCount 5
+        # VaultMoveTests and Remoting/Theft.Tests.ps1 run the last two scripts.
+        $blocks | Should -HaveCount 8
         $null = & $blocks[0]
         Get-KvRole shop, shop-deploy | Should -HaveCount 2
 
@@ -35,7 +36,9 @@ Describe "The page about an application's settings and secrets" {
         $null = & $blocks[3]
         { Restore-KvKey prod/shop/Db/Password -Revision $rotation.Revision -Confirm:$false } | Should -Throw '*destroyed*'
 
-        $null = & $blocks[4]
+        (& $blocks[4] 3>$null).Key | Should -Be prod/shop/Db/Password
+
+        $null = & $blocks[5]
         'prod.data-keys' | Should -Exist
         Get-KvSecret prod/shop/Db/Password -AsPlainText | Should -Be 'first password'
     }

@@ -43,17 +43,18 @@ Describe 'Invoke-KvTask' {
     }
 
     It 'records a failure, and ends the script: <Block>' -ForEach @(
-        @{ Name = 'throw'; Block = 'throw "no printer"'; Text = 'no printer' }
-        @{ Name = 'script'; Block = '& $failing'; Text = 'The exit code was 3.' }
-        @{ Name = 'exit'; Block = 'exit 4'; Text = 'The exit code was 4.' }
-        @{ Name = 'cmdlet'; Block = 'Copy-Item ./absent.csv ./copy.csv; "continued"'; Text = '*absent.csv*' }
-        @{ Name = 'unknown'; Block = './missing.ps1; "continued"'; Text = '*missing.ps1*' }
+        @{ Name = 'throw'; Block = 'throw "no printer"'; Text = 'RuntimeException at line 1.'; Output = 'no printer*' }
+        @{ Name = 'script'; Block = '& $failing'; Text = 'The exit code was 3.'; Output = '*' }
+        @{ Name = 'exit'; Block = 'exit 4'; Text = 'The exit code was 4.'; Output = '*' }
+        @{ Name = 'cmdlet'; Block = 'Copy-Item ./absent.csv ./copy.csv; "continued"'; Text = 'ItemNotFoundException at line 1.'; Output = '*absent.csv*' }
+        @{ Name = 'unknown'; Block = './missing.ps1; "continued"'; Text = 'CommandNotFoundException at line 1.'; Output = '*missing.ps1*' }
     ) {
         Set-Content "$TestDrive/failing.ps1" 'exit 3'
         $script = "`$failing = '$TestDrive/failing.ps1'; `$null = Connect-KvCluster spec; Invoke-KvTask $Name -Schedule '$rarely' { $Block }; 'continued'"
         Invoke-Script $script | Should -Not -Contain continued
         (Get-KvTask $Name).State | Should -Be Failed
-        (Get-KvTaskRun $Name).Error | Should -BeLike $Text
+        (Get-KvTaskRun $Name).Error | Should -BeExactly $Text
+        "$(Get-KvTaskRun $Name -Output 6>$null)" | Should -BeLike $Output
         Get-KvTaskRun $Name | Out-String -Width 80 | Should -Match 'Machine +Error'
         (Invoke-KvTask $Name -Schedule $rarely { throw 'ran twice' }).Status | Should -Be NoAttemptsLeft
     }

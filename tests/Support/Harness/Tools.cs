@@ -78,6 +78,9 @@ internal static class Tools
     public static string SeaweedFs => Find(
         "SEAWEEDFS", Path.Combine(Root, "artifacts/conda/bin/weed"), "run scripts/dev/install.sh conda");
 
+    public static string Vault => Find(
+        "VAULT", Path.Combine(Root, "artifacts/vault/bin/vault"), "run scripts/dev/install.sh vault");
+
     /// <summary>The folder with Helm, kubectl and the control plane of Kubernetes.</summary>
     public static string Kubernetes => Path.GetDirectoryName(Find(
         "KUBE_APISERVER", Path.Combine(Root, "artifacts/kubernetes/bin/kube-apiserver"), "run scripts/dev/install.sh kubernetes"))!;

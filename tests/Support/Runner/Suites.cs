@@ -120,7 +120,7 @@ internal sealed class Suites(IReadOnlyList<Part> chosen)
         ("extended", Background, Xunit("tests/Unit/Checking.Tests")),
 
         ("remoting", Clusters, OnMachines(
-            "Remoting", "Certificates", "Cluster", "Disasters", "Drill", "Replacement", "Years")),
+            "Remoting", "Certificates", "Cluster", "Disasters", "Drill", "Replacement", "Theft", "Years")),
         ("shells", Clusters, InShell("Pester-7.4", "pwsh74")),
         Live("interop", "Server.Tests", "-interop"),
         Live("system packages", "Server.Tests", "-root", isRoot: true),

@@ -58,6 +58,8 @@ public sealed class RollingUpgradeTests
                 Assert.Equal(comment, text.Trim());
             }
 
+            var listed = await KvCtl.TryAsync($"--endpoints={node.ClientUrl}", "secret", "list", "secret/");
+            Assert.Matches("'secret/at a new member' and [34] more .* stored before", listed.Error);
             Assert.Equal(5, (await changes.ListAsync("piped/3")).Length);
             using var member = new RawClient(node.ClientUrl);
             Assert.Empty(await member.FindLostAsync(writer.Acknowledged));
@@ -80,12 +82,21 @@ public sealed class RollingUpgradeTests
             """));
     }
 
-    /// <summary>The member misses so many writes that it gets a snapshot.</summary>
+    /// <summary>The member misses so many writes that it gets a snapshot. Clients of both releases then read
+    /// a secret from it.</summary>
     private static async Task RestartAsync(Server node, string? program, Writer writer)
     {
         node.Kill();
         await writer.WaitForMoreAsync(500);
         node.Program = program;
         await node.Start().WhenReadyAsync();
+        await ReadSecretAsync(node, Path.Combine(Path.GetDirectoryName(Previous)!, "kvctl"));
+        await ReadSecretAsync(node, Tools.KvCtl);
+    }
+
+    private static async Task ReadSecretAsync(Server node, string client)
+    {
+        string[] words = [$"--endpoints={node.ClientUrl}", "secret", "get", "secret/before"];
+        Assert.Equal("before", await Command.RunAsync(client, KvCtl.WithLimits(words)));
     }
 }

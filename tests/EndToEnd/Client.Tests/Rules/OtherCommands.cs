@@ -34,13 +34,14 @@ internal static class OtherCommands
             "lease keep-alive", "lease list", "lease timetolive", "member add", "member list",
             "member promote", "member remove", "member update", "move-leader", "options", "role add",
             "role delete", "role get", "role grant-permission", "role list", "role revoke-permission",
-            "secret clear", "secret get", "data-key replace", "data-key save", "access", "audit", "settings",
+            "secret clear", "secret get", "secret list",
+            "data-key replace", "data-key save", "access", "audit", "settings",
             "snapshot save", "snapshot status", "task history", "task list", "user add", "user delete",
             "user get", "user grant-role", "user list", "user passwd", "user revoke-role", "version", "watch",
         ],
         ["Kv.Client"] =
         [
-            "ClearSecretAsync", "GetSecretAsync",
+            "ClearSecretAsync", "GetSecretAsync", "ListSecretsAsync",
             "GetAllAsync", "GetAllAtRevisionAsync", "GetAsync", "GetAtRevisionAsync", "GetChangesAsync",
             "GetHistoryAsync", "GetLeaderAsync", "GetLockAsync", "GrantLeaseAsync", "ListAsync",
             "OpenViewAsync", "PingAsync", "WatchAsync", "WatchKeyAsync", "WatchLeaderAsync",

@@ -21,15 +21,19 @@ namespace ServerTests;
 /// test.</summary>
 public sealed class AuthWalkTests(ITestOutputHelper output)
 {
-    /// <summary>The users in the table: one with an invalid token, an anonymous one, one without roles, a reader of [k, l), a
-    /// writer of it, one who can do both, and root.</summary>
-    private static readonly string[] Callers = ["garbage", "anonymous", "none", "reader", "writer", "both", "root"];
+    /// <summary>The users in the table: one with an invalid token, an anonymous one, one without roles, an
+    /// auditor, a reader of [k, l), a writer of it, one who can do both, one who can do both except with
+    /// secrets, and root.</summary>
+    private static readonly string[] Callers = Everybody.Split(' ');
 
-    private const string Everybody = "garbage anonymous none reader writer both root";
-    private const string Users = "none reader writer both root";
-    private const string Readers = "reader both root";
-    private const string Writers = "writer both root";
-    private const string Both = "both root";
+    private const string Everybody = $"garbage anonymous {Users}";
+    private const string Users = "none auditor reader writer both plain root";
+    private const string Readers = "reader both plain root";
+    private const string Writers = "writer both plain root";
+    private const string Both = "both plain root";
+    private const string SecretReaders = "reader both root";
+    private const string SecretWriters = "writer both root";
+    private const string Auditors = "auditor root";
     private const string Root = "root";
 
     private static readonly ByteString Key = ByteString.CopyFromUtf8("k");
@@ -40,6 +44,9 @@ public sealed class AuthWalkTests(ITestOutputHelper output)
         ("KV/Range", new RangeRequest { Key = Key }, Readers),
         ("KV/Range", new RangeRequest { Key = Key, Serializable = true }, Readers),
         ("KV/Range", new RangeRequest { Key = Key, RangeEnd = Zero() }, Root),
+        ("KV/Range", new RangeRequest { Key = Key, CountOnly = true }, $"auditor {Readers}"),
+        ("KV/Range", new RangeRequest { Key = Key, KeysOnly = true }, Readers),
+        ("KV/Range", new RangeRequest { Key = Secret }, Readers),
         ("KV/RangeStream", new RangeRequest { Key = Key }, Readers),
         ("KV/Put", new PutRequest { Key = Key }, Writers),
         ("KV/Put", new PutRequest { Key = Key, PrevKv = true }, Both),
@@ -71,22 +78,31 @@ public sealed class AuthWalkTests(ITestOutputHelper output)
         ("Changes/List", ListAll(revision: 2, isWhole: true), Root),
         ("Changes/List", ListAll(revision: 3, isWhole: false), Readers),
         ("Changes/List", ListAll(revision: 3, isWhole: true), Readers),
-        ("Secrets/Store", StoreSecrets(Key), Writers),
+        ("Secrets/Store", StoreSecrets(Key), SecretWriters),
         ("Secrets/Store", StoreSecrets(Key, Other), Root),
         ("Secrets/Store", StoreSecrets(), Users),
         ("Secrets/Read", new Protos.Secrets.ReadSecretsRequest { Keys = { Key } }, Readers),
         ("Secrets/Read", new Protos.Secrets.ReadSecretsRequest { Keys = { Key, Other } }, Root),
         ("Secrets/Read", new Protos.Secrets.ReadSecretsRequest(), Users),
-        ("Secrets/Clear", new Protos.Secrets.ClearSecretsRequest { Key = Key }, Writers),
+        ("Secrets/Read", new Protos.Secrets.ReadSecretsRequest { Keys = { Key, Secret } }, SecretReaders),
+        ("Secrets/List", new Protos.Secrets.ListSecretsRequest { Key = Secret }, $"auditor {Readers}"),
+        ("Secrets/List", new Protos.Secrets.ListSecretsRequest { Key = Key, RangeEnd = Zero() }, Auditors),
+        ("Secrets/Clear", new Protos.Secrets.ClearSecretsRequest { Key = Key }, SecretWriters),
+        // These rows leave the secret as it is.
+        ("KV/Put", new PutRequest { Key = Secret, IgnoreValue = true }, SecretWriters),
+        ("KV/Txn", new TxnRequest { Failure = { Delete(Secret) } }, SecretWriters),
+        ("KV/Txn", new TxnRequest { Failure = { Delete(Key, end: "l") } }, SecretWriters),
+        ("Changes/Apply", Change(Txn(Delete(Secret)), checkOnly: true), SecretWriters),
         ("Secrets/Clear", new Protos.Secrets.ClearSecretsRequest { Key = Key, RangeEnd = Zero() }, Root),
         ("Secrets/ReplaceDataKey", new Protos.Secrets.ReplaceDataKeyRequest(), Root),
         ("Secrets/SaveDataKeys", new Protos.Secrets.SaveDataKeysRequest(), Root),
-        ("Security/ListAccess", new Protos.Security.ListAccessRequest { Key = Key }, Root),
+        ("Security/ListAccess", new Protos.Security.ListAccessRequest { Key = Key }, Auditors),
         ("Security/ListOwnAccess", new Protos.Security.ListOwnAccessRequest(), Users),
+        ("Security/SetRole", new Protos.Security.SetRoleRequest { Role = "x" }, Root),
         ("Security/ChangeOwnPassword", new Protos.Security.ChangeOwnPasswordRequest { Name = "reader" },
             "reader"),
-        ("Security/SearchAudit", new Protos.Security.SearchAuditRequest(), Root),
-        ("Security/ListSettings", new Protos.Security.ListSettingsRequest(), Root),
+        ("Security/SearchAudit", new Protos.Security.SearchAuditRequest(), Auditors),
+        ("Security/ListSettings", new Protos.Security.ListSettingsRequest(), Auditors),
         ("Health/Check", new Protos.Health.HealthCheckRequest(), Everybody),
         ("Health/Watch", new Protos.Health.HealthCheckRequest(), Everybody),
         ("Watch/Watch", Watch(new WatchCreateRequest { Key = Key }), Readers),
@@ -124,15 +140,15 @@ public sealed class AuthWalkTests(ITestOutputHelper output)
         ("Auth/Authenticate", new AuthenticateRequest { Name = "root", Password = "p" }, Everybody),
         ("Auth/AuthEnable", new AuthEnableRequest(), Root),
         ("Auth/UserAdd", new AuthUserAddRequest { Name = "reader", Password = "p" }, Root),
-        ("Auth/UserGet", new AuthUserGetRequest { Name = "reader" }, "reader root"),
-        ("Auth/UserList", new AuthUserListRequest(), Root),
+        ("Auth/UserGet", new AuthUserGetRequest { Name = "reader" }, $"reader {Auditors}"),
+        ("Auth/UserList", new AuthUserListRequest(), Auditors),
         ("Auth/UserDelete", new AuthUserDeleteRequest { Name = "x" }, Root),
         ("Auth/UserChangePassword", new AuthUserChangePasswordRequest { Name = "x", Password = "p" }, Root),
         ("Auth/UserGrantRole", new AuthUserGrantRoleRequest { User = "x", Role = "r" }, Root),
         ("Auth/UserRevokeRole", new AuthUserRevokeRoleRequest { Name = "x", Role = "r" }, Root),
         ("Auth/RoleAdd", new AuthRoleAddRequest { Name = "r" }, Root),
-        ("Auth/RoleGet", new AuthRoleGetRequest { Role = "r" }, Readers),
-        ("Auth/RoleList", new AuthRoleListRequest(), Root),
+        ("Auth/RoleGet", new AuthRoleGetRequest { Role = "r" }, $"reader both {Auditors}"),
+        ("Auth/RoleList", new AuthRoleListRequest(), Auditors),
         ("Auth/RoleDelete", new AuthRoleDeleteRequest { Role = "x" }, Root),
         ("Auth/RoleGrantPermission", new AuthRoleGrantPermissionRequest { Name = "x", Perm = new Authpb.Permission { Key = Key } }, Root),
         ("Auth/RoleRevokePermission", new AuthRoleRevokePermissionRequest { Role = "x", Key = Key }, Root),
@@ -176,6 +192,7 @@ public sealed class AuthWalkTests(ITestOutputHelper output)
         ("/console/api/change", """{"key":"eQ==","rangeEnd":"eg==","revision":2}""", Root),
         ("/console/api/keyfile", """{"format":"kv-export","version":1}""" + "\n{\"count\":0}", Users),
         ("/console/api/export", OwnRange, Readers),
+        ("/console/api/export", """{"key":"aw==","rangeEnd":"bA==","includesSecrets":true}""", SecretReaders),
         ("/console/api/export", OtherRange, Root),
         ("/console/api/tasks", OwnRange, Readers),
         ("/console/api/tasks", OtherRange, Root),
@@ -198,6 +215,8 @@ public sealed class AuthWalkTests(ITestOutputHelper output)
     private static ByteString Other => ByteString.CopyFromUtf8("y");
 
     private static ByteString Last => ByteString.CopyFromUtf8("zz");
+
+    private static ByteString Secret => ByteString.CopyFromUtf8("ks");
 
     private static ByteString Led => ByteString.CopyFromUtf8("ke");
 
@@ -380,15 +399,20 @@ public sealed class AuthWalkTests(ITestOutputHelper output)
             await ChangeAsync("user/add", $$"""{"name":"{{name}}","password":"p"}""");
         }
 
-        foreach (var (role, kind) in new[] { ("r", "READ"), ("w", "WRITE") })
+        foreach (var (role, kind) in new[] { ("r", "READ"), ("w", "WRITE"), ("p", "READWRITE") })
         {
             var permission = $$"""{"permType":"{{kind}}","key":"aw==","range_end":"bA=="}""";
             await ChangeAsync("role/add", $$"""{"name":"{{role}}"}""");
             await ChangeAsync("role/grant", $$"""{"name":"{{role}}","perm":{{permission}}}""");
         }
 
+        await json.PostAsync("/v3/security/role", """{"role":"p","enable":["exclude-secrets"]}""");
+        await json.PostAsync("/v3/security/role", """{"role":"a","is_new":true,"enable":["audit"]}""");
         (string, string)[] grants =
-            [("root", "root"), ("reader", "r"), ("writer", "w"), ("both", "r"), ("both", "w")];
+        [
+            ("root", "root"), ("reader", "r"), ("writer", "w"), ("both", "r"), ("both", "w"), ("plain", "p"),
+            ("auditor", "a"),
+        ];
         foreach (var (user, role) in grants)
         {
             await ChangeAsync("user/grant", $$"""{"user":"{{user}}","role":"{{role}}"}""");
@@ -398,8 +422,8 @@ public sealed class AuthWalkTests(ITestOutputHelper output)
             Assert.Equal(HttpStatusCode.OK, (await json.PostAsync($"/v3/auth/{path}", body)).Status);
     }
 
-    /// <summary>Enables authentication, and creates two leases with a key each and an election with a
-    /// leader.</summary>
+    /// <summary>Enables authentication, and creates two leases with a key each, an election with a
+    /// leader, and a secret.</summary>
     private static async Task SeedDataAsync(string url)
     {
         using var json = new JsonClient(url);
@@ -410,6 +434,7 @@ public sealed class AuthWalkTests(ITestOutputHelper output)
         await json.PostAsync("/v3/lease/grant", """{"ID":78,"TTL":6000}""");
         await json.PostAsync("/v3/kv/put", $$"""{"key":"{{JsonClient.Base64("kl")}}","lease":78}""");
         await json.PostAsync("/v3/kv/put", $$"""{"key":"{{JsonClient.Base64("ke/1")}}"}""");
+        await Recovery.SecretAccess.PutAsync(json, Secret.ToStringUtf8(), "text");
     }
 
     private static async Task<string> TokenAsync(JsonClient json, string name) =>
@@ -540,6 +565,9 @@ public sealed class AuthWalkTests(ITestOutputHelper output)
         """;
 
     private static RequestOp Get(ByteString key) => new() { RequestRange = new() { Key = key } };
+
+    private static RequestOp Delete(ByteString key, string end = "") =>
+        new() { RequestDeleteRange = new() { Key = key, RangeEnd = ByteString.CopyFromUtf8(end) } };
 
     private static RequestOp Put(ByteString key, long lease = 0) =>
         new() { RequestPut = new() { Key = key, Lease = lease } };

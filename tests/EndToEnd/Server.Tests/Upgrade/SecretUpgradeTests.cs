@@ -61,6 +61,8 @@ public sealed class SecretUpgradeTests : BackupTestBase
     private static async Task AssertContentAsync(Node node)
     {
         Assert.Equal("new", await SecretAccess.ReadAsync(node.ClientUrl, "db/password"));
+        var described = await SecretAccess.DescribeAsync(node.ClientUrl, "db/password");
+        Assert.Contains("before all members recorded readers", (string?)described["doubt"]);
         Assert.Equal("oops\n", await SecretAccess.ReadAsync(node.ClientUrl, "kv-tasks/failing/output"));
         var tasks = await KvCtl.TryAsync($"--endpoints={node.ClientUrl}", "task", "list");
         Assert.Matches("(?s)failing.*passing", tasks.Output);

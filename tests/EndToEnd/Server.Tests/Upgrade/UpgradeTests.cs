@@ -24,6 +24,10 @@ public sealed class UpgradeTests : IDisposable
     /// file.</summary>
     private string SecretsFile => Path.Combine(_directory, "secrets.txt");
 
+    /// <summary>The facts of the secrets, and a role with options. Only archives from format 8 on have this
+    /// file.</summary>
+    private string FactsFile => Path.Combine(_directory, "facts.txt");
+
     public void Dispose() => Directory.Delete(_directory, recursive: true);
 
     [Theory]
@@ -42,6 +46,11 @@ public sealed class UpgradeTests : IDisposable
             if (File.Exists(RecordsFile))
             {
                 Assert.Equal(await File.ReadAllLinesAsync(RecordsFile), await RecordsAsync(node.Url));
+            }
+
+            if (File.Exists(FactsFile))
+            {
+                Assert.Equal(await File.ReadAllLinesAsync(FactsFile), await FactsAsync(node.Url));
             }
 
             string[] secrets = File.Exists(SecretsFile) ? await File.ReadAllLinesAsync(SecretsFile) : [];
@@ -102,11 +111,14 @@ public sealed class UpgradeTests : IDisposable
             await changes.ApplyAsync(ChangeClient.Puts("changed/", count: 200, "1"), "in a snapshot");
             await SecretAccess.PutAsync(node.Url, "secret/snapshot", "earlier");
             await SecretAccess.PutAsync(node.Url, "secret/snapshot", "one");
+            await node.CallAsync("/v3/security/role", """{"role":"o","is_new":true,"enable":["audit"]}""");
             await FillAsync(node);
+            await node.CallAsync("/v3/security/role", """{"role":"o","enable":["exclude-secrets"]}""");
             await node.CallAsync("/v3/secrets/datakey/replace", "{}");
             await SecretAccess.PutAsync(node.Url, "secret/log", "two");
             await node.CallAsync("/v3/secrets/clear", $$"""{"key":"{{JsonClient.Base64("secret/log")}}"}""");
             await File.WriteAllLinesAsync(SecretsFile, ["secret/snapshot one", "secret/log two"]);
+            await File.WriteAllLinesAsync(FactsFile, await FactsAsync(node.Url));
             await changes.ApplyAsync(ChangeClient.Puts("changed/", count: 200, "2"), "in the log");
             await File.WriteAllLinesAsync(RecordsFile, await RecordsAsync(node.Url));
             var afterFill = await RecordTimeAsync(node);
@@ -121,8 +133,16 @@ public sealed class UpgradeTests : IDisposable
             await Command.RunAsync(
                 "tar", "-C", _directory, "--exclude=next.tmp", "-czf",
                 Path.Combine(Releases, $"format-{format}.tar.gz"), "data", "seen.txt", "times.txt",
-                "records.txt", "secrets.txt");
+                "records.txt", "secrets.txt", "facts.txt");
         }
+    }
+
+    private static async Task<string[]> FactsAsync(string url)
+    {
+        using var client = new JsonClient(url);
+        var secrets = await client.PostAsync("/v3/secrets/list", """{"key":"AA==","range_end":"AA=="}""");
+        var role = await client.PostAsync("/v3/auth/role/get", """{"role":"o"}""");
+        return [secrets.Body["secrets"]!.ToJsonString(), role.Body["options"]!.ToJsonString()];
     }
 
     private static async Task<string[]> RecordsAsync(string url)
