@@ -171,9 +171,15 @@ public sealed class LoginTests(SharedDomain domain) : IClassFixture<SharedDomain
 
         foreach (var node in _cluster.Nodes)
         {
-            var url = _cluster.UrlOf(node);
-            Assert.Contains("has been used before", (await PostAsync(url, header)).Text);
-            await node.Process!.WhenLoggedAsync("has been used before");
+            // A member logs only a few refusals in each second, and earlier tests may have used those.
+            await Eventually.Holds(
+                async () =>
+                {
+                    var (_, refusal) = await PostAsync(_cluster.UrlOf(node), header);
+                    Assert.Contains("has been used before", refusal);
+                    return node.Process!.Log.Contains("has been used before");
+                },
+                "the member logs the replay");
         }
 
         // The second member has the same rules as the first one.
