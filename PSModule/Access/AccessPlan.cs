@@ -49,7 +49,7 @@ internal sealed class AccessPlan(AccessPolicy current, AccessPolicy wanted, bool
 {
     private enum Phase
     {
-        NewRoles,
+        NewRolesWithExclusions,
         ExclusionsOfSecrets,
         HarmlessAdditions,
         RemovalsOfHolders,
@@ -120,13 +120,16 @@ internal sealed class AccessPlan(AccessPolicy current, AccessPolicy wanted, bool
 
         HashSet<string> losingPermissions =
             [.. removals.Where(static step => step.IsAboutRights).Select(static step => step.Role!)];
+        HashSet<string> withExclusions =
+            [.. from step in steps where step.Ability == Ability.Secrets select step.Role!];
         return [.. steps.OrderBy(PhaseOf)];
 
         Phase PhaseOf(AccessStep step) => step switch
         {
             { Ability: Ability.Secrets, Adds: false } => Phase.ExclusionsOfSecrets,
             { Ability: Ability.Secrets } => Phase.InclusionsOfSecrets,
-            { Adds: true, User: null, IsAboutRights: false } => Phase.NewRoles,
+            { User: null, IsAboutRights: false } when withExclusions.Contains(step.Role!) =>
+                Phase.NewRolesWithExclusions,
             { Adds: false, User: not null } => Phase.RemovalsOfHolders,
             { Adds: false } => Phase.RemovalsOfPermissions,
             { IsAboutRights: true } when losingHolders.Contains(step.Role!) => Phase.RemainingPermissions,
