@@ -309,3 +309,7 @@ export function memberLink(url, text) {
 function flat(children) {
   return children.flat(Infinity).filter(child => child !== null && child !== undefined && child !== false);
 }
+
+export function fact(name, ...content) {
+  return make('div', null, make('dt', null, name), make('dd', null, content));
+}

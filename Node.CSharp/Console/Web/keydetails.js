@@ -6,7 +6,7 @@ import { label, utf8 } from './bytes.js';
 import { explain, notifyFailure } from './change.js';
 import { hex } from './commands.js';
 import { copyKeys } from './copykeys.js';
-import { copyButton, fill, isEndless, make, menu, setText, showSeconds } from './dom.js';
+import { copyButton, fact, fill, isEndless, make, menu, setText, showSeconds } from './dom.js';
 import { deleteKey, editKey, readKey, restoreKey, rowOf } from './keychange.js';
 import { makeHistory } from './keyhistory.js';
 import { follow } from './live.js';
@@ -107,10 +107,6 @@ function facts(row, signal) {
 /** Shows a fact that needs no name, except for screen readers. */
 function plainFact(name, ...content) {
   return make('div', null, make('dt', { class: 'unseen' }, name), make('dd', null, content));
-}
-
-function fact(name, ...content) {
-  return make('div', null, make('dt', null, name), make('dd', null, content));
 }
 
 /** Shows the remaining time of a lease as a countdown. */

@@ -1,12 +1,11 @@
-// Reads, reveals and clears secrets. The value of a secret's key is only a reference. The cluster audits each
+// Shows, reveals and clears secrets. The value of a secret's key is only a reference. The cluster audits each
 // read of the text, so the console reads it only on request.
 
 import { call } from './api.js';
-import { label } from './bytes.js';
+import { fromText, label } from './bytes.js';
 import { explain, proposeChange } from './change.js';
 import { clearSecretLines } from './commands.js';
-import { fill, make, showCount } from './dom.js';
-import { showReaders } from './secretreaders.js';
+import { fact, fill, make, showCount } from './dom.js';
 import { showContent } from './value.js';
 
 async function readStored(key, signal) {
@@ -71,6 +70,37 @@ export function showSecret(row, signal, facts) {
       showReaders(readers, row.key, signal);
     }
   }
+}
+
+/**
+ * @typedef {{ user?: string, principal?: string }} Reader
+ * @typedef {{ created?: string, author?: Reader, rotate_by?: string, readers?: Reader[], doubt?: string }} Secret
+ */
+
+/** @type {(element: Element, key: string, signal: AbortSignal) => Promise<void>} */
+async function showReaders(element, key, signal) {
+  try {
+    const { secrets = [] } = await call('/v3/secrets/list', { key: btoa(key) }, signal);
+    fill(element, secrets.map(describe));
+  } catch (error) {
+    fill(element, make('p', { class: 'fault' }, explain(error)));
+  }
+}
+
+/** @param {Secret} secret */
+function describe({ created, author, rotate_by: rotateBy, readers, doubt }) {
+  return [
+    make('dl', { class: 'facts readers' },
+      author && fact('Created', `${new Date(+created).toLocaleString()} by ${nameOf(author)}`),
+      rotateBy && fact('Rotate by', new Date(+rotateBy).toLocaleDateString()),
+      readers && fact('Seen by', readers.map(nameOf).join(', '))),
+    doubt && make('p', { class: 'muted' }, `Others may have seen it: ${doubt}.`),
+  ];
+}
+
+/** @param {Reader} reader */
+function nameOf({ user = '(anyone)', principal }) {
+  return label(fromText(principal ? `${user} (${principal})` : user));
 }
 
 export function clearSecret(key, signal) {
