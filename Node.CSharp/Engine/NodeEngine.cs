@@ -10,6 +10,7 @@ using Kv.Node.Engine.Leases;
 using Kv.Node.Engine.Membership;
 using Kv.Node.Engine.Pipeline;
 using Kv.Node.Engine.Priorities;
+using Kv.Node.Engine.Purging;
 using Kv.Node.Engine.Quotas;
 using Kv.Node.Engine.Replication;
 using Kv.Node.Engine.Requests;

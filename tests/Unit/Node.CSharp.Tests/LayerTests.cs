@@ -16,7 +16,7 @@ public sealed partial class LayerTests
     private static readonly string[] Subsystems =
     [
         "Pipeline", "Snapshots", "Values", "Clocks", "Replication", "Leases", "Compaction", "Quotas", "Membership", "Joining", "Integrity",
-        "Secrets", "Priorities", "EtcdInterop", "Backups", "Startup",
+        "Secrets", "Priorities", "EtcdInterop", "Backups", "Purging", "Startup",
     ];
 
     private static readonly string Root = Path.Combine(DocsPage.Repository, "Node.CSharp");

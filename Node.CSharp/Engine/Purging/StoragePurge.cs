@@ -3,12 +3,13 @@ using Kv.Node.Engine.Backups;
 using Kv.Node.Engine.Pipeline;
 using Kv.Node.Engine.Replication;
 using Kv.Node.Engine.Snapshots;
+using Kv.Node.Engine.Values;
 using Kv.Node.Platform.Threads;
 using Kv.Node.Protocol;
 using Kv.Node.Storage.Log;
 using Kv.Node.Storage.Values;
 
-namespace Kv.Node.Engine.Values;
+namespace Kv.Node.Engine.Purging;
 
 /// <summary>Replaces all files of this member that may contain a compacted value or a destroyed version of a
 /// secret: the files with values, the log and the snapshots. The member keeps serving meanwhile.</summary>
