@@ -93,8 +93,8 @@ public sealed class SecretTests(TwoStores servers)
     }
 
     [Theory]
-    [InlineData("GITHUB_ACTIONS", "::add-mask::one\n::add-mask::100%25\nkvctl version")]
-    [InlineData("TF_BUILD", "##vso[task.setsecret]one\n##vso[task.setsecret]100%AZP25\nkvctl version")]
+    [InlineData("GITHUB_ACTIONS", "::add-mask::one\n::add-mask::100%25\netcdctl version")]
+    [InlineData("TF_BUILD", "##vso[task.setsecret]one\n##vso[task.setsecret]100%AZP25\netcdctl version")]
     [InlineData("OTHER_SYSTEM", "")]
     public async Task Exec_masks_each_line_of_a_secret_but_only_in_a_pipeline(string system, string output)
     {

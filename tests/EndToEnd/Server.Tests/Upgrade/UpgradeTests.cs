@@ -141,6 +141,12 @@ public sealed class UpgradeTests : IDisposable
     {
         using var client = new JsonClient(url);
         var secrets = await client.PostAsync("/v3/secrets/list", """{"key":"AA==","range_end":"AA=="}""");
+        foreach (var secret in secrets.Body["secrets"]!.AsArray())
+        {
+            // The wording of this reason is not stored.
+            secret!.AsObject().Remove("doubt");
+        }
+
         var role = await client.PostAsync("/v3/auth/role/get", """{"role":"o"}""");
         return [secrets.Body["secrets"]!.ToJsonString(), role.Body["options"]!.ToJsonString()];
     }

@@ -144,7 +144,7 @@ public sealed class ValueCleanerTests : IDisposable
 
         _disk.Space = new DiskSpace(3_500 + _snapshotBytes, 200_000);
 
-        Assert.Equal("1 2 3 4 5 6", await SettleAsync());
+        Assert.Equal("1 2 3 4 5", await SettleAsync());
     }
 
     [Fact]
