@@ -96,7 +96,8 @@ internal sealed class YamlReader
         {
             return _anchors.TryGetValue(alias.Value, out var known)
                 ? known with { IsAnchor = false }
-                : throw new InvalidYamlException(line, $"undefined anchor &{alias.Value}");
+                // The message omits the name, which may be a password that begins with a star.
+                : throw new InvalidYamlException(line, "undefined anchor; put a text with a * in quotes");
         }
 
         var node = _parser.Consume<NodeEvent>();

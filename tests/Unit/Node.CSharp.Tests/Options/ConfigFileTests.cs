@@ -185,7 +185,7 @@ public sealed class ConfigFileTests : IDisposable
     [InlineData(
         "cors: [1\nname: x\n",
         "node.yml(1): a bracket or quote is not closed, or a line inside brackets is not indented")]
-    [InlineData("a: *b\n", "node.yml(1): undefined anchor &b")]
+    [InlineData("a: *b\n", "node.yml(1): undefined anchor; put a text with a * in quotes")]
     [InlineData(
         "? [a]\n: b\n", "node.yml(1): a key must be a string; put text that begins with { or [ in quotes")]
     public void Values_of_the_wrong_shape_are_refused_in_one_line(string text, string expected)
