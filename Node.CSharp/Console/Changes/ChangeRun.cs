@@ -29,7 +29,6 @@ internal sealed class ChangeRun : IDisposable
     private readonly Call _call;
     private readonly ClusterClient _client;
     private readonly ChangeWriter _writer;
-    private readonly PendingSecrets _secrets = new();
 
     public ChangeRun(LocalLink link, ChangeOrder order, CancellationToken stop)
     {
@@ -49,7 +48,7 @@ internal sealed class ChangeRun : IDisposable
         }
 
         var (change, surprise) = await PlanForReviewAsync(revision);
-        var isLarge = await CheckAsync(_secrets.ForCheck(change));
+        var isLarge = await CheckAsync(_writer.Secrets.ForCheck(change));
         var all = change.Differences;
         var isSmall = all.Sum(one => (long)one.Key.Length + (one.After?.Value.Length ?? 0)) <= ShownBytesMax;
         var listed = all.OrderBy(one => one.After is null).ThenBy(one => one.Key, KeyBytes.Order);
@@ -185,7 +184,7 @@ internal sealed class ChangeRun : IDisposable
             return new("A lease of these keys has ended in the meantime.", IsCertain: false);
         }
 
-        await _secrets.StoreAsync(new SecretClient(_client, _call), change);
+        await _writer.Secrets.StoreAsync(new SecretClient(_client, _call), change);
         await _writer.WriteAsync(approval.AllowLarge ? change with { AllowsLarge = true } : change, _call);
         return new(Conflict: null, IsCertain: true);
     }
@@ -273,7 +272,7 @@ internal sealed class ChangeRun : IDisposable
     {
         if (secretType is not null)
         {
-            return _secrets.RowOf(new() { Key = key, Value = value, Type = secretType });
+            return _writer.Secrets.RowOf(new() { Key = key, Value = value, Type = secretType });
         }
 
         if (SecretValues.IsReference(value))
