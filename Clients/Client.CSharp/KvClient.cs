@@ -55,6 +55,8 @@ public sealed class KvClient : IKvClient, IAsyncDisposable, IDisposable
     /// <inheritdoc cref="Blockers.Current"/>
     internal IEnumerable<string> BlockedWaits => _connection.Blockers.Current;
 
+    internal Connection Connection => _connection;
+
     private ClusterClient Core => _connection.Core;
 
     /// <inheritdoc/>
@@ -246,7 +248,8 @@ public sealed class KvClient : IKvClient, IAsyncDisposable, IDisposable
 
     /// <inheritdoc/>
     public Task<KvView> OpenViewAsync(string prefix, CancellationToken cancellationToken = default) =>
-        KvView.OpenAsync(Core, KeyRanges.OfPrefix(Ranges.Encode(prefix)), cancellationToken);
+        KvView.OpenAsync(
+            Core, KeyRanges.OfPrefix(Ranges.Encode(prefix)), ReloadAfter.AnyFailure, cancellationToken);
 
     /// <inheritdoc/>
     public Task<KvLease> GrantLeaseAsync(TimeSpan timeToLive, CancellationToken cancellationToken = default)
@@ -397,17 +400,6 @@ public sealed class KvClient : IKvClient, IAsyncDisposable, IDisposable
     }
 
     /// <summary>Opens a view of exactly one key, which needs no permission for others.</summary>
-    internal Task<KvView> OpenKeyViewAsync(string key) =>
-        KvView.OpenAsync(Core, new() { Key = Ranges.Key(key) }, CancellationToken.None);
-
-    /// <summary>Reads the current versions of these keys, which may be newer than the entries.</summary>
-    internal async Task<List<KvSecret>> FindSecretsAsync(IEnumerable<KvEntry> entries)
-    {
-        var found = await new SecretClient(Core, CancellationToken.None)
-            .FindAsync([.. entries.Select(entry => entry.Row.Key)]).ConfigureAwait(false);
-        return found.ConvertAll(secret => new KvSecret(secret));
-    }
-
     private async Task<KvTaskResult> CallTaskAsync(
         TaskCall asked, Func<KvTaskRun, CancellationToken, Task> work, CancellationToken caller)
     {

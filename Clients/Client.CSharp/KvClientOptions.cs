@@ -47,6 +47,10 @@ public sealed class KvClientOptions
     /// <summary>The audience of the token that is requested from GitHub.</summary>
     public string? Audience { get; set; }
 
+    /// <summary>An encrypted file in which settings from AddKvConfiguration are kept, so that the application
+    /// starts during an outage. Calls of a <see cref="KvClient"/> never read it.</summary>
+    public string? CacheFile { get; set; }
+
     /// <summary>The time limit of a call, including its retries. The default is 10 seconds.</summary>
     public TimeSpan Timeout { get; set; } = TimeSpan.FromSeconds(10);
 
@@ -80,6 +84,7 @@ public sealed class KvClientOptions
         (options.CaFile, options.CertFile, options.KeyFile) = (Take(nameof(CaFile)), Take(nameof(CertFile)), Take(nameof(KeyFile)));
         (options.User, options.Password, options.PasswordFile) = (Take(nameof(User)), Take(nameof(Password)), Take(nameof(PasswordFile)));
         (options.Identity, options.Audience) = (Take(nameof(Identity)), Take(nameof(Audience)));
+        options.CacheFile = Take(nameof(CacheFile));
         options.Timeout = TakeTime(nameof(Timeout)) ?? options.Timeout;
         options.FailoverTimeout = TakeTime(nameof(FailoverTimeout)) ?? options.FailoverTimeout;
         options.LockTimeToLive = TakeTime(nameof(LockTimeToLive)) ?? options.LockTimeToLive;

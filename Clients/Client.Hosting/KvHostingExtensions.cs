@@ -15,7 +15,8 @@ public static class KvHostingExtensions
     private static readonly string[] Tags = ["kv"];
 
     /// <summary>Registers a <see cref="KvClient"/> with the name as its service key, and a health check with that name. The first
-    /// client is also available without a key. Both can be requested as <see cref="IKvClient"/>.</summary>
+    /// client is also available without a key. Both can be requested as <see cref="IKvClient"/>. During an
+    /// outage the check is degraded, so that a load balancer does not remove every instance.</summary>
     /// <param name="connectionName">The name under ConnectionStrings in the configuration.</param>
     /// <param name="configure">Changes the options from the connection string.</param>
     public static IHostApplicationBuilder AddKvClient(this IHostApplicationBuilder builder, string connectionName, Action<KvClientOptions>? configure = null)
@@ -32,7 +33,8 @@ public static class KvHostingExtensions
         var client = new ClientRegistration(builder.Services, connectionName);
         client.Add();
         builder.Services.AddHealthChecks().Add(new HealthCheckRegistration(
-            connectionName, services => new ClusterHealthCheck(client.Resolve(services)), null, Tags));
+            connectionName, services => new ClusterHealthCheck(client.Resolve(services)),
+            HealthStatus.Degraded, Tags));
         return builder;
     }
 
@@ -43,22 +45,35 @@ public static class KvHostingExtensions
     /// configuration has that entry. If a later source adds or changes the entry, they load when the host is
     /// built.</param>
     /// <param name="prefix">If it ends with a letter or digit, it names a folder: app means app/.</param>
-    /// <param name="optional">Whether the application starts without these settings if they cannot be loaded. They then arrive
-    /// later.</param>
+    /// <param name="optional">Whether the application starts without these settings if they cannot be
+    /// loaded, have no keys, or have no connection string.</param>
     /// <param name="startupTimeout">How long to wait for an unavailable cluster. The default is 30 seconds,
-    /// or 5 for optional settings.</param>
+    /// 5 for optional settings, and 3 if there is a cache to start from.</param>
     /// <param name="configure">Changes the options from the connection string. The source has its own client.</param>
     /// <exception cref="KvException">Required settings cannot be loaded.</exception>
+    /// <exception cref="InvalidDataException">Required settings have no keys.</exception>
     public static IHostApplicationBuilder AddKvConfiguration(
         this IHostApplicationBuilder builder, string connectionName, string prefix, bool optional = false, TimeSpan? startupTimeout = null,
         Action<KvClientOptions>? configure = null)
     {
         ArgumentNullException.ThrowIfNull(prefix);
-        return AddSettings(builder, connectionName, new SettingsLayout.Keys(prefix), optional, startupTimeout, configure);
+        return builder.AddKvConfiguration(connectionName, [prefix], optional, startupTimeout, configure);
     }
 
+    /// <summary>Loads the keys of several prefixes at one revision, and combines them like kvctl exec. A
+    /// later prefix wins, and its lists replace earlier ones. The name of the health check has the prefixes
+    /// with commas between them. The other parameters are as for one prefix.</summary>
+    /// <exception cref="KvException">Required settings cannot be loaded.</exception>
+    /// <exception cref="InvalidDataException">A required prefix has no keys, or two prefixes contradict each
+    /// other.</exception>
+    public static IHostApplicationBuilder AddKvConfiguration(
+        this IHostApplicationBuilder builder, string connectionName, IReadOnlyList<string> prefixes,
+        bool optional = false, TimeSpan? startupTimeout = null, Action<KvClientOptions>? configure = null) =>
+        AddSettings(
+            builder, connectionName, SettingsLayout.Keys.Of(prefixes, optional), startupTimeout, configure);
+
     /// <summary>Loads one key whose value is a JSON file, such as appsettings.json, and reloads it when it changes. It binds exactly
-    /// like the file. The other parameters and the health check are as for <see cref="AddKvConfiguration"/>.</summary>
+    /// like the file. The other parameters and the health check are as for AddKvConfiguration.</summary>
     /// <exception cref="KvException">Required settings cannot be loaded.</exception>
     /// <exception cref="InvalidDataException">The value is not valid JSON, or a required key does not
     /// exist.</exception>
@@ -67,7 +82,8 @@ public static class KvHostingExtensions
         Action<KvClientOptions>? configure = null)
     {
         ArgumentException.ThrowIfNullOrEmpty(key);
-        return AddSettings(builder, connectionName, new SettingsLayout.Json(key, optional), optional, startupTimeout, configure);
+        return AddSettings(
+            builder, connectionName, new SettingsLayout.Json(key, optional), startupTimeout, configure);
     }
 
     /// <summary>Runs a service on only one instance of the application at a time. It gets a new scope each time this instance becomes
@@ -104,27 +120,40 @@ public static class KvHostingExtensions
     }
 
     private static IHostApplicationBuilder AddSettings(
-        IHostApplicationBuilder builder, string connectionName, SettingsLayout layout, bool optional, TimeSpan? startupTimeout,
-        Action<KvClientOptions>? configure)
+        IHostApplicationBuilder builder, string connectionName, SettingsLayout layout,
+        TimeSpan? startupTimeout, Action<KvClientOptions>? configure)
     {
         var log = new DeferredLog();
         var configuration = builder.Configuration;
         var used = configuration.GetConnectionString(connectionName);
         var first = Read(mayBeMissing: true);
-        var isKnown = !string.IsNullOrEmpty(used + first.Profile) || first.Endpoints.Count > 0;
-        var source = new SettingsSource(
-            isKnown ? first : null, options => new(options, layout, optional, startupTimeout, log));
+        var isKnown = !string.IsNullOrEmpty(used) || NamesCluster(first);
+        var source = new SettingsSource(isKnown ? first : null, layout, log)
+        {
+            StartupTimeout = startupTimeout,
+        };
         configuration.Add(source);
         // WebApplicationFactory adds its sources while the host is built. The host then reads its options,
         // before the application can use any service.
         builder.Services.Configure<HostOptions>(_ =>
         {
-            if (!isKnown || IsOverridden(configuration, connectionName, used))
+            if (isKnown && !IsOverridden(configuration, connectionName, used))
             {
-                source.Connect(Read(mayBeMissing: configure is not null), configuration);
-                (isKnown, used) = (true, configuration.GetConnectionString(connectionName));
+                return;
+            }
+
+            var options = Read(mayBeMissing: configure is not null || layout.IsOptional);
+            (isKnown, used) = (true, configuration.GetConnectionString(connectionName));
+            if (layout.IsOptional && string.IsNullOrEmpty(used) && !NamesCluster(options))
+            {
+                log.SkippingSettings(layout.Name, connectionName);
+            }
+            else
+            {
+                source.Connect(options, configuration);
             }
         });
+        SettingsValidation.AddTo(builder.Services);
         builder.Services.AddSingleton<IHostedService>(services => log.Attach(services.GetRequiredService<ILoggerFactory>()));
         builder.Services.AddHealthChecks().Add(new HealthCheckRegistration($"{connectionName}:{layout.Name}", source, null, Tags));
         return builder;
@@ -137,6 +166,9 @@ public static class KvHostingExtensions
             return options;
         }
     }
+
+    private static bool NamesCluster(KvClientOptions options) =>
+        !string.IsNullOrEmpty(options.Profile) || options.Endpoints.Count > 0;
 
     /// <summary>A connection string stored in Kv does not redirect the source that loads it.</summary>
     private static bool IsOverridden(IConfiguration configuration, string name, string? used) =>

@@ -19,8 +19,11 @@ internal static partial class Log
     [LoggerMessage(105, LogLevel.Warning, "Cannot load the settings under {Prefix}; retrying: {Reason}")]
     public static partial void SettingsUnavailable(this ILogger logger, string prefix, string reason);
 
-    [LoggerMessage(106, LogLevel.Error, "The application failed to apply the settings under {Prefix}")]
-    public static partial void SettingsRejected(this ILogger logger, Exception problem, string prefix);
+    [LoggerMessage(
+        106, LogLevel.Error,
+        "The application failed to apply the settings of revision {Revision} under {Prefix}: {Reason}")]
+    public static partial void SettingsRejected(
+        this ILogger logger, long revision, string prefix, string reason);
 
     [LoggerMessage(107, LogLevel.Warning, "The settings under {Prefix} may not bind as intended: {Reason}")]
     public static partial void SettingsAmbiguous(this ILogger logger, string prefix, string reason);
@@ -44,4 +47,27 @@ internal static partial class Log
 
     [LoggerMessage(113, LogLevel.Warning, "Cannot check whether the task {Task} is due; retrying: {Reason}")]
     public static partial void TaskCallFailed(this ILogger logger, string task, string reason);
+
+    [LoggerMessage(
+        114, LogLevel.Warning,
+        "The cluster is unavailable. Starting with the cached settings under {Prefix}, from {Origin}")]
+    public static partial void StartingFromCache(this ILogger logger, string prefix, string origin);
+
+    [LoggerMessage(
+        115, LogLevel.Information,
+        "The cluster is available. Revision {Revision} has replaced the cached settings under {Prefix}")]
+    public static partial void LeavingCache(this ILogger logger, string prefix, long revision);
+
+    [LoggerMessage(116, LogLevel.Warning, "The settings under {Prefix} have no working cache: {Reason}")]
+    public static partial void CacheFailed(this ILogger logger, string prefix, string reason);
+
+    [LoggerMessage(
+        117, LogLevel.Warning,
+        "Deleted the cache of the settings under {Prefix}, because access was refused")]
+    public static partial void CacheDeleted(this ILogger logger, string prefix);
+
+    [LoggerMessage(
+        118, LogLevel.Warning,
+        "Skipping the optional settings under {Prefix}, because ConnectionStrings:{Name} is not set")]
+    public static partial void SkippingSettings(this ILogger logger, string prefix, string name);
 }

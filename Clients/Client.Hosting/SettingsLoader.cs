@@ -1,80 +1,107 @@
 using Kv.Client.Core.Host;
+using Kv.Client.Settings;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Logging;
 
 namespace Kv.Client.Hosting;
 
-/// <summary>Settings from a view. Each reload replaces all of them, and the next one waits until the
-/// listeners have run, so that options are bound from one revision.</summary>
-internal sealed class SettingsLoader(
-    KvClientOptions options, SettingsLayout layout, bool isOptional, TimeSpan? startupTimeout, ILogger logger)
-    : IDisposable
+/// <summary>Loads the settings of a source through one connection, or at first from its cache, and then
+/// follows them.</summary>
+internal sealed class SettingsLoader : IDisposable
 {
-    /// <summary>Three missed checks of the view.</summary>
-    private static readonly TimeSpan AgeMax = TimeSpan.FromSeconds(15);
-
-    private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(1);
-
-    private readonly KvClient _client = new(options);
+    private readonly KvClientOptions _options;
+    private readonly SettingsSource _source;
+    private readonly KvClient _client;
+    private readonly SettingsFeed _feed;
+    private readonly SettingsCache? _cache;
     private readonly TaskCompletionSource _settled = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private volatile KvView? _view;
     private volatile KvException? _failure;
-    private volatile InvalidDataException? _invalid;
-    private HashSet<string> _warnings = [];
     private volatile bool _isDisposed;
     private Task? _following;
 
-    /// <summary>The loaders whose wait optional settings do not repeat. Empty after loading.</summary>
+    /// <param name="cacheFile">Null for no cache.</param>
+    public SettingsLoader(KvClientOptions options, SettingsSource source, string? cacheFile)
+    {
+        (_options, _source, _client) = (options, source, new(options));
+        var (connection, scope) = (_client.Connection, source.Layout.Scope);
+        _cache = cacheFile is null ? null : new(cacheFile, connection.Settings, scope);
+        _feed = new(new(connection.Core, scope))
+        {
+            RepeatAfter = _cache is null ? Durations.Forever : SettingsCache.SaveInterval,
+        };
+        Applied = new(source, _cache);
+    }
+
+    /// <summary>The loaders whose wait this one does not repeat. Empty after loading.</summary>
     public List<SettingsLoader> Earlier { get; } = [];
 
-    private TimeSpan StartupTimeout => startupTimeout ?? TimeSpan.FromSeconds(isOptional ? 5 : 30);
+    public AppliedSettings Applied { get; }
+
+    private string Name => _source.Layout.Name;
+
+    private ILogger Logger => _source.Logger;
+
+    private TimeSpan CacheTimeout => _source.StartupTimeout ?? TimeSpan.FromSeconds(3);
+
+    private TimeSpan StartupTimeout =>
+        _source.StartupTimeout ?? TimeSpan.FromSeconds(_source.Layout.IsOptional ? 5 : 30);
 
     private string NotLoaded =>
-        $"cannot load the settings under {layout.Name}: "
-        + (_invalid?.Message ?? _failure?.Message ?? "the cluster did not respond in time");
+        $"cannot load the settings under {Name}: "
+        + (Applied.Invalid?.Message ?? _failure?.Message ?? "the cluster did not respond in time");
 
-    /// <param name="publish">Called with all settings of a revision, and runs the listeners.</param>
-    public void Load(Action<IDictionary<string, string?>> publish)
+    /// <param name="publish">Called with all settings of a revision. It runs the listeners and returns true,
+    /// unless no value has changed.</param>
+    public void Load(Func<IDictionary<string, string?>, bool> publish)
     {
         if (_following is not null)
         {
             return;
         }
 
+        Applied.Publish = publish;
         // The first read belongs to the caller's trace, but the listeners of later reloads do not.
-        var opening = Task.Run(() => PersistAsync(() => layout.OpenAsync(_client)));
-        _following = SystemRuntime.RunDetached(() => FollowAsync(opening, publish));
-        var hasWaited = isOptional && Earlier.Exists(one => one.HasWaitedInVain(options, StartupTimeout));
+        var first = Task.Run(NextAsync);
+        _following = SystemRuntime.RunDetached(() => FollowAsync(first));
+        var cacheProblem = WaitForStart(Task.WhenAny(_settled.Task, _following));
         Earlier.Clear();
-        var wait = hasWaited ? TimeSpan.Zero : StartupTimeout;
-        if (!Task.WhenAny(_settled.Task, _following).Wait(wait) && isOptional)
-        {
-            logger.StartingWithoutSettings(layout.Name, wait.TotalSeconds);
-        }
-
-        if (_invalid is { } invalid)
+        if (Applied.Invalid is { } invalid)
         {
             Dispose();
             throw new InvalidDataException(NotLoaded, invalid);
         }
 
-        if (_view is null && !isOptional)
+        if (!Applied.HasSettings && !_source.Layout.IsOptional)
         {
             Dispose();
             var failure = _failure;
+            var message = cacheProblem is null ? NotLoaded : $"{NotLoaded}; {cacheProblem}";
             throw failure is null or KvUnavailableException
-                ? new KvUnavailableException(NotLoaded, failure ?? _following.Exception?.InnerException)
-                : new KvException(NotLoaded, failure.StatusCode, failure);
+                ? new KvUnavailableException(message, failure ?? _following.Exception?.InnerException)
+                : new KvException(message, failure.StatusCode, failure);
         }
     }
 
-    public HealthCheckResult CheckHealth() =>
-        _invalid is null && _failure is null && _view is { Age: var age, Current.Revision: var revision }
-        ? new HealthCheckResult(
-            age > AgeMax ? HealthStatus.Degraded : HealthStatus.Healthy,
-            $"the settings were up to date {age.TotalSeconds:0} s ago",
-            data: new Dictionary<string, object> { ["age"] = age, ["revision"] = revision })
-        : HealthCheckResult.Degraded(NotLoaded);
+    public HealthCheckResult CheckHealth()
+    {
+        if (Applied.Cached is { } cached)
+        {
+            var origin = cached.Describe(_options.TimeProvider.GetUtcNow());
+            return HealthCheckResult.Degraded($"using the cached settings of {origin}; {NotLoaded}");
+        }
+
+        if (Applied is not { Invalid: null, Revision: { } revision } || _failure is not null
+            || _feed.Age is not { } age)
+        {
+            return HealthCheckResult.Degraded(NotLoaded);
+        }
+
+        var problem = Applied.Review();
+        return new(
+            problem is not null || age > SettingsFeed.AgeMax ? HealthStatus.Degraded : HealthStatus.Healthy,
+            problem ?? $"the settings were up to date {age.TotalSeconds:0} s ago",
+            data: new Dictionary<string, object> { ["age"] = age, ["revision"] = revision });
+    }
 
     public void Dispose()
     {
@@ -82,107 +109,101 @@ internal sealed class SettingsLoader(
         _client.Dispose();
     }
 
+    /// <summary>Returns why the cache was needed, but could not be used.</summary>
+    private string? WaitForStart(Task settled)
+    {
+        var wait = _source.Layout.IsOptional ? Unspent(StartupTimeout) : StartupTimeout;
+        var (brief, cacheProblem) = (Unspent(CacheTimeout), (string?)null);
+        if (_cache is not null && !settled.Wait(brief))
+        {
+            try
+            {
+                StartFrom(_cache.Load());
+                return null;
+            }
+            catch (CacheException problem)
+            {
+                Logger.CacheFailed(Name, cacheProblem = problem.Message);
+            }
+        }
+
+        var rest = cacheProblem is null ? wait : Durations.Max(wait - brief, TimeSpan.Zero);
+        if (!settled.Wait(rest) && _source.Layout.IsOptional)
+        {
+            Logger.StartingWithoutSettings(Name, wait.TotalSeconds);
+        }
+
+        return cacheProblem;
+    }
+
+    private void StartFrom(CacheContent cached)
+    {
+        if (Applied.TryApply(cached))
+        {
+            Logger.StartingFromCache(Name, cached.Describe(_options.TimeProvider.GetUtcNow()));
+        }
+    }
+
+    /// <summary>An earlier source may have just waited for the same cluster in vain.</summary>
+    private TimeSpan Unspent(TimeSpan time) =>
+        Earlier.Exists(one => one.HasWaitedInVain(_options, time)) ? TimeSpan.Zero : time;
+
     private bool HasWaitedInVain(KvClientOptions cluster, TimeSpan time) =>
         _following is not null && !_settled.Task.IsCompleted && !_isDisposed
         && time != Timeout.InfiniteTimeSpan && time <= StartupTimeout
-        && cluster.Endpoints.SequenceEqual(options.Endpoints) && cluster.Profile == options.Profile;
+        && cluster.Endpoints.SequenceEqual(_options.Endpoints) && cluster.Profile == _options.Profile;
 
-    private async Task FollowAsync(Task<KvView> opening, Action<IDictionary<string, string?>> publish)
+    private async Task FollowAsync(Task<LoadedSettings> first)
     {
         try
         {
-            var view = await opening.ConfigureAwait(false);
-            var known = new SettingsSecrets(_client);
-            while (true)
+            for (var next = first; ; next = NextAsync())
             {
-                // Each attempt takes the newest keys, in which an unreadable secret may be corrected.
-                var (snapshot, secrets) = await PersistAsync(async () =>
-                {
-                    var newest = view.Current;
-                    return (newest, await known.TryReadAsync(newest).ConfigureAwait(false));
-                }).ConfigureAwait(false);
-                if (secrets is not null)
-                {
-                    Apply(snapshot, secrets, publish);
-                    (_view, _failure) = (view, null);
-                    _settled.TrySetResult();
-                }
-
-                await view.WaitForChangeAsync(snapshot).ConfigureAwait(false);
+                Applied.Apply(await next.ConfigureAwait(false));
+                _failure = null;
+                _settled.TrySetResult();
             }
         }
         catch (ObjectDisposedException)
         {
-            // The view has ended with the client.
+            // The views have ended with the client.
         }
     }
 
-    /// <summary>Repeats a read until it succeeds, and reports each failure.</summary>
-    private async Task<T> PersistAsync<T>(Func<Task<T>> read)
+    /// <summary>Waits for the next settings, and reports each failure until then.</summary>
+    private async Task<LoadedSettings> NextAsync()
     {
         while (true)
         {
             try
             {
-                return await read().ConfigureAwait(false);
+                return await _feed.NextAsync(CancellationToken.None).ConfigureAwait(false);
+            }
+            catch (InvalidDataException problem)
+            {
+                Applied.Refuse(problem);
+                _settled.TrySetResult();
             }
             catch (KvException problem)
             {
-                _failure = problem;
-                logger.SettingsUnavailable(layout.Name, problem.Message);
-                if (problem is not (KvUnavailableException or KvHistoryLostException))
-                {
-                    // Startup does not wait for a refusal, such as a wrong password, to pass.
-                    _settled.TrySetResult();
-                }
-
-                await Task.Delay(RetryPause, options.TimeProvider).ConfigureAwait(false);
+                Report(problem);
             }
         }
     }
 
-    /// <summary>Returns null if the settings are invalid. Logs each warning once for as long as it
-    /// applies.</summary>
-    private IDictionary<string, string?>? Read(
-        KvSnapshot snapshot, IReadOnlyDictionary<string, KvSecret> secrets)
+    private void Report(KvException problem)
     {
-        try
+        _failure = problem;
+        Logger.SettingsUnavailable(Name, problem.Message);
+        if (SettingsCache.IsRevokedBy(problem))
         {
-            HashSet<string> warnings = [];
-            var settings = layout.Read(snapshot, secrets, warning => warnings.Add(warning));
-            foreach (var warning in warnings.Except(_warnings))
-            {
-                logger.SettingsAmbiguous(layout.Name, warning);
-            }
-
-            (_warnings, _invalid) = (warnings, null);
-            return settings;
-        }
-        catch (InvalidDataException problem)
-        {
-            _invalid = problem;
-            logger.SettingsInvalid(layout.Name, problem.Message);
-            return null;
-        }
-    }
-
-    private void Apply(
-        KvSnapshot snapshot, IReadOnlyDictionary<string, KvSecret> secrets,
-        Action<IDictionary<string, string?>> publish)
-    {
-        if (Read(snapshot, secrets) is not { } settings)
-        {
-            return;
+            Applied.Revoke();
         }
 
-        try
+        if (problem is not (KvUnavailableException or KvHistoryLostException))
         {
-            publish(settings);
-        }
-        catch (AggregateException problem)
-        {
-            // An invalid value must not keep its correction from arriving.
-            logger.SettingsRejected(problem, layout.Name);
+            // Startup does not wait for a refusal, such as a wrong password, to pass.
+            _settled.TrySetResult();
         }
     }
 }

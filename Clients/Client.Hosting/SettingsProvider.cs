@@ -1,14 +1,16 @@
 using Microsoft.Extensions.Configuration;
-using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace Kv.Client.Hosting;
 
 /// <summary>Holds the settings of a source. If the source gets another connection, the provider replaces
 /// its loader, because replacing the provider would reload all other sources of the configuration.</summary>
-internal sealed class SettingsProvider(SettingsLoader? first) : ConfigurationProvider, IDisposable
+internal sealed class SettingsProvider(SettingsSource source, SettingsLoader? first)
+    : ConfigurationProvider, IDisposable
 {
     private readonly Lock _gate = new();
     private volatile SettingsLoader? _loader = first;
+
+    public SettingsSource Source => source;
 
     /// <summary>Null until the source has a connection.</summary>
     public SettingsLoader? Loader => _loader;
@@ -34,23 +36,24 @@ internal sealed class SettingsProvider(SettingsLoader? first) : ConfigurationPro
         Load();
     }
 
-    public HealthCheckResult CheckHealth() =>
-        _loader?.CheckHealth() ?? HealthCheckResult.Degraded("the settings have no connection string");
-
     public void Dispose() => _loader?.Dispose();
 
-    private void Publish(SettingsLoader loader, IDictionary<string, string?> settings)
+    private bool Publish(SettingsLoader loader, IDictionary<string, string?> settings)
     {
         lock (_gate)
         {
-            if (loader != _loader || settings.SequenceEqual(Data))
+            if (loader != _loader || (settings.Count == Data.Count && settings.All(IsKnown)))
             {
-                return;
+                return false;
             }
 
             Data = settings;
         }
 
         OnReload();
+        return true;
     }
+
+    private bool IsKnown(KeyValuePair<string, string?> setting) =>
+        Data.TryGetValue(setting.Key, out var value) && value == setting.Value;
 }

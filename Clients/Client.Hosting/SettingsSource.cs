@@ -1,21 +1,33 @@
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Microsoft.Extensions.Logging;
 
 namespace Kv.Client.Hosting;
 
 /// <summary>Creates providers, and reports the health of the latest one: the configuration replaces them when its sources
 /// change.</summary>
 /// <param name="options">Null if the connection is not known yet.</param>
-internal sealed class SettingsSource(KvClientOptions? options, Func<KvClientOptions, SettingsLoader> create)
+internal sealed class SettingsSource(KvClientOptions? options, SettingsLayout layout, ILogger logger)
     : IConfigurationSource, IHealthCheck
 {
     private KvClientOptions? _options = options;
     private volatile SettingsProvider? _latest;
 
+    public SettingsLayout Layout => layout;
+
+    public ILogger Logger => logger;
+
+    /// <summary>Null for the default.</summary>
+    public TimeSpan? StartupTimeout { get; init; }
+
+    /// <summary>Returns why the application's options are invalid. It is null until a host has started, and
+    /// nothing is cached before.</summary>
+    public Func<string?>? Validate { get; set; }
+
     public IConfigurationProvider Build(IConfigurationBuilder builder)
     {
         // The configuration disposes its providers.
-        var provider = new SettingsProvider(_options is null ? null : CreateLoader(_options, builder));
+        var provider = new SettingsProvider(this, _options is null ? null : CreateLoader(_options, builder));
         return _latest = provider;
     }
 
@@ -27,13 +39,26 @@ internal sealed class SettingsSource(KvClientOptions? options, Func<KvClientOpti
     }
 
     public Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default) =>
-        Task.FromResult(_latest!.CheckHealth());
+        Task.FromResult(_latest!.Loader?.CheckHealth()
+            ?? HealthCheckResult.Healthy("the optional settings have no connection string"));
 
     private SettingsLoader CreateLoader(KvClientOptions options, IConfigurationBuilder builder)
     {
-        var loader = create(options);
-        var sources = builder.Sources.OfType<SettingsSource>();
+        var sources = builder.Sources.OfType<SettingsSource>().ToList();
+        var loader = new SettingsLoader(options, this, CacheFileOf(options, sources));
         loader.Earlier.AddRange(sources.Select(source => source._latest?.Loader).OfType<SettingsLoader>());
         return loader;
+    }
+
+    /// <summary>Sources that share a connection string get the files PATH, PATH.2 and so on.</summary>
+    private string? CacheFileOf(KvClientOptions options, List<SettingsSource> sources)
+    {
+        if (options.CacheFile is not { Length: > 0 } path)
+        {
+            return null;
+        }
+
+        var earlier = sources.TakeWhile(one => one != this).Count(one => one._options?.CacheFile == path);
+        return earlier == 0 ? path : $"{path}.{earlier + 1}";
     }
 }

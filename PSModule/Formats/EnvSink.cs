@@ -3,19 +3,17 @@
 using System;
 using System.Collections.Generic;
 using System.IO;
-using System.Linq;
 using System.Text.RegularExpressions;
 
 namespace Kv.Formats;
 
 internal static class EnvSink
 {
-    private static readonly Regex Name = new(@"^[\p{L}0-9_.-]+\z");
+    private static readonly Regex Plain = new(@"^[A-Za-z0-9_./:@%+,-]*\z");
 
-    /// <summary>Within quotes, python-dotenv takes a final backslash for an escape of the quote.</summary>
-    private static readonly Regex Plain = new(@"^[A-Za-z0-9_./:@%+,-]*\z|^[A-Za-z0-9_./:@%+,\\-]*\\\z");
-
-    /// <summary>python-dotenv expands ${NAME} and halves \\ even within single quotes.</summary>
+    /// <summary>python-dotenv expands ${NAME} and halves \\ even within single quotes. A final backslash has
+    /// no form: python-dotenv takes it for an escape of the quote, and a shell for one of the line
+    /// break.</summary>
     private static readonly Regex UnfitForSingleQuotes = new(@"['\r\0]|\$\{|\\\\|\\\z");
 
     /// <summary>python-dotenv has no escape for $ and `.</summary>
@@ -27,13 +25,6 @@ internal static class EnvSink
         foreach (var (key, value) in rows)
         {
             var name = variableOf(key);
-            if (!Name.IsMatch(name) || key.Any(char.IsControl))
-            {
-                throw new InvalidDataException(
-                    $"'{key}' gives the variable '{name}', which is not a valid name in a .env file; use a "
-                    + "longer -Prefix, or another format");
-            }
-
             if (name != key)
             {
                 text.WriteLine(EnvKeyNote.Of(name, key));

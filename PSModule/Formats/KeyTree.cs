@@ -1,7 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
-using Kv.Client.Core.Keys;
+using Kv.Client.Core.Settings;
 using Kv.PowerShell.Local;
 
 namespace Kv.Formats;
@@ -68,7 +68,7 @@ internal sealed class KeyTree(string name, (string Key, byte[] Value)? row = nul
     private void FindLists()
     {
         Children.ForEach(static child => child.FindLists());
-        IsList = Row is null && ListNames.AreItems([.. _byName.Keys]);
+        IsList = Row is null && SettingName.AreItems(_byName.Keys);
         if (IsList)
         {
             Children = [.. Enumerable.Range(0, Children.Count).Select(index => _byName[$"{index}"])];

@@ -22,7 +22,4 @@ public sealed class KvSecret
 
     /// <summary>The revision of the key's last change.</summary>
     public long ModRevision => _secret.ModRevision;
-
-    /// <summary>Whether an entry refers to this version.</summary>
-    internal bool Matches(KvEntry entry) => _secret.Reference.AsSpan().SequenceEqual(entry.Row.Value);
 }

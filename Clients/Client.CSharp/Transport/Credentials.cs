@@ -76,20 +76,24 @@ internal static class Credentials
         }
     }
 
-    private static string ReadPassword(ClientSettings settings, Endpoint endpoint)
+    /// <exception cref="IOException">The file with the password cannot be read.</exception>
+    public static string PasswordOf(ClientSettings settings)
     {
         if (settings.PasswordFile.Length == 0)
         {
             return settings.Password;
         }
 
+        // Spaces at the end of the password's own line are part of it.
+        var text = BoundedInput.ReadText(settings.PasswordFile);
+        return text.IndexOfAny(['\r', '\n'], text.TrimEnd().Length) is >= 0 and var end ? text[..end] : text;
+    }
+
+    private static string ReadPassword(ClientSettings settings, Endpoint endpoint)
+    {
         try
         {
-            // Spaces at the end of the password's own line are part of it.
-            var text = BoundedInput.ReadText(settings.PasswordFile);
-            return text.IndexOfAny(['\r', '\n'], text.TrimEnd().Length) is >= 0 and var end
-                ? text[..end]
-                : text;
+            return PasswordOf(settings);
         }
         catch (Exception problem) when (problem is IOException or UnauthorizedAccessException)
         {

@@ -29,9 +29,13 @@ public sealed class KvView : IAsyncDisposable
             {
                 // The view or its client is disposed.
             }
+            catch (KvException problem)
+            {
+                _changed.SetException(problem);
+            }
             finally
             {
-                _changed.SetResult();
+                _changed.TrySetResult();
             }
         });
     }
@@ -68,10 +72,11 @@ public sealed class KvView : IAsyncDisposable
         await _following.ConfigureAwait(false);
     }
 
+    /// <param name="reloads">Any other failure ends the view, and is thrown by its next wait.</param>
     internal static async Task<KvView> OpenAsync(
-        ClusterClient client, RangeRequest keys, CancellationToken stop)
+        ClusterClient client, RangeRequest keys, ReloadAfter reloads, CancellationToken stop)
     {
-        var watch = new StateWatch(client, keys.ToWatch(), ReloadAfter.AnyFailure);
+        var watch = new StateWatch(client, keys.ToWatch(), reloads);
         var first = await NextAsync(watch, null, stop).ConfigureAwait(false);
         return new(first, () => watch.Age, async (view, end) =>
         {

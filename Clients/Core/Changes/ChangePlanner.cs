@@ -68,15 +68,33 @@ internal sealed class ChangePlanner(ClusterClient client, Call call, long revisi
 
     private async Task<KeyChange> SyncAsync(SyncIntent sync)
     {
-        var named = SyncRules.NamedBy(sync.Rows, sync.Shape, sync.Folder);
-        var stored = await ReadAsync(_reader, SyncRules.FoldersOf(sync), named).ConfigureAwait(false);
-        return SyncRules.Decide(sync, stored);
+        var named = SyncRules.NamedBy(sync.Rows, sync.Files, sync.Folder);
+        var reading = sync.Folder is null
+            ? ReadWithContradictionsAsync(named, sync.Files)
+            : ReadAsync(_reader, SyncRules.FoldersOf(sync), named);
+        return SyncRules.Decide(sync, await reading.ConfigureAwait(false));
     }
 
     private async Task<KeyChange> ImportAsync(ImportIntent import)
     {
-        var named = SyncRules.NamedBy(import.Rows, import.Shape, folder: null);
-        return SyncRules.Decide(import, await ReadAsync(_reader, [], named).ConfigureAwait(false));
+        var named = SyncRules.NamedBy(import.Rows, import.Files, folder: null);
+        return SyncRules.Decide(
+            import, await ReadWithContradictionsAsync(named, import.Files).ConfigureAwait(false));
+    }
+
+    private async Task<ComparedKeys> ReadWithContradictionsAsync(RangeRequest[] named, FileSettings? files)
+    {
+        var stored = await ReadAsync(_reader, [], named).ConfigureAwait(false);
+        if (files is null)
+        {
+            return stored;
+        }
+
+        var scan = new ContradictionScan(_reader, files.Tree, [.. stored.Rows.Select(PlanRules.NameOf)]);
+        var found = await scan.RunAsync(files.Prefix).ConfigureAwait(false);
+        return found.Count == 0
+            ? stored
+            : await ReadAsync(_reader, [], [.. named, .. found]).ConfigureAwait(false);
     }
 
     private async Task<KeyChange> RestoreAsync(RestoreIntent restore)

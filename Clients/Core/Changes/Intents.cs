@@ -2,6 +2,7 @@
 
 using Kv.Client.Core.Messages;
 using Kv.Client.Core.Secrets;
+using Kv.Client.Core.Settings;
 
 namespace Kv.Client.Core.Changes;
 
@@ -22,7 +23,8 @@ internal sealed record SyncIntent(IReadOnlyList<KeyValue> Rows) : Intent
     /// <inheritdoc cref="ImportIntent.TakesOverExpiring"/>
     public bool TakesOverExpiring { get; init; }
 
-    public IFileShape? Shape { get; init; }
+    /// <inheritdoc cref="ImportIntent.Files"/>
+    public FileSettings? Files { get; init; }
 
     /// <summary>Whether a sync is responsible for a stored key that is not among its rows. Secrets are in no
     /// file, so they can lie next to the settings, and can be rotated at any time.</summary>
@@ -39,8 +41,12 @@ internal sealed record ImportIntent(IReadOnlyList<KeyValue> Rows) : Intent
     /// <summary>Whether a row may replace an expiring key, which then becomes permanent.</summary>
     public bool TakesOverExpiring { get; init; }
 
-    public IFileShape? Shape { get; init; }
+    /// <summary>Null if the rows do not come from settings files.</summary>
+    public FileSettings? Files { get; init; }
 }
+
+/// <summary>What settings files state, and the prefix of the stored keys that must agree with it.</summary>
+internal sealed record FileSettings(SettingTree Tree, string Prefix);
 
 /// <summary>What a restore does with keys that are secrets, now or in the earlier state.</summary>
 internal enum SecretChoice
@@ -124,23 +130,3 @@ internal sealed record UndoIntent(IReadOnlyList<ListedCommand> Commands) : Inten
 
 /// <summary>Makes exactly the change of a plan.</summary>
 internal sealed record PlanIntent(SavedPlan Plan) : Intent;
-
-/// <summary>What settings files state about keys besides their values.</summary>
-internal interface IFileShape
-{
-    /// <summary>The ranges for the items of the outermost lists and for the nulls.</summary>
-    IEnumerable<RangeRequest> ReplacedRanges();
-
-    /// <summary>Whether a key is set to null, or belongs to a list of the files.</summary>
-    bool Replaces(string key);
-
-    /// <summary>Whether the files state that a key does not exist: the key or its section is null, or its
-    /// list has no such item.</summary>
-    bool RulesOut(string key);
-
-    /// <summary>The outermost list of which a key is an item, or a part of an item; otherwise null.</summary>
-    string? ListOf(string key);
-
-    /// <summary>Whether a key belongs to a file or subfolder that was not read.</summary>
-    bool IsSkipped(string key);
-}

@@ -191,12 +191,13 @@ internal sealed class LockCommand : CtlCommand
     private static async Task RunProgramAsync(string[] program, Claim claim)
     {
         using var end = new CancellationTokenSource();
-        var variables = new Dictionary<string, string>
+        var variables = new Dictionary<string, string?>
         {
             ["ETCD_LOCK_KEY"] = claim.Row.Key.ToWire().ToStringUtf8(),
             ["ETCD_LOCK_REV"] = $"{claim.Header.Revision}",
         };
-        var running = LockProgram.RunAsync(program, variables, claim, end.Token, CancellationToken.None);
+        var running = Supervisor.RunAsync(
+            new(program, variables) { Grace = Supervisor.GraceOf(claim) }, end.Token, CancellationToken.None);
         var lost = claim.WhenLostAsync(end.Token);
         var isLost = await Task.WhenAny(running, lost) == lost;
         await end.CancelAsync();

@@ -193,7 +193,7 @@ internal sealed class WatchCommand : CtlCommand
 
     private static async Task RunAsync(string[] program, long revision, Event change)
     {
-        var code = await Subprocess.RunAsync(program, new Dictionary<string, string>
+        var code = await Subprocess.RunAsync(program, new Dictionary<string, string?>
         {
             ["ETCD_WATCH_REVISION"] = $"{revision}",
             ["ETCD_WATCH_EVENT_TYPE"] = GoText.Quote(WatchReply.TypeOf(change)),

@@ -10,24 +10,45 @@ internal static class Connector
     /// <exception cref="CtlException">The login failed, or a setting is invalid.</exception>
     public static async Task<Connection> OpenAsync(ClientSettings settings)
     {
-        var connection = CtlException.Parse(() => new Connection(settings with
-        {
-            Logger = new Warnings(),
-            OnSlowDial = endpoint => Console.Error.WriteLine(
-                $"{endpoint.Text} does not respond; trying for {settings.DialTimeout.TotalSeconds:0.#} s (--dial-timeout)"),
-        }));
+        var connection = Create(settings, isQuiet: false);
         try
         {
-            if (settings.LogsIn)
+            await LogInAsync(connection);
+            return connection;
+        }
+        catch (CtlException)
+        {
+            connection.Dispose();
+            throw;
+        }
+    }
+
+    /// <summary>Creates a connection, and contacts no member yet.</summary>
+    /// <param name="isQuiet">Whether to omit the notices that would repeat throughout an outage.</param>
+    /// <exception cref="CtlException">A setting is invalid.</exception>
+    public static Connection Create(ClientSettings settings, bool isQuiet)
+    {
+        var reporting = settings with { Logger = new Warnings(), OnSlowDial = isQuiet ? null : Notify };
+        return CtlException.Parse(() => new Connection(reporting));
+
+        void Notify(Endpoint endpoint) => Console.Error.WriteLine(
+            $"{endpoint.Text} does not respond; trying for {settings.DialTimeout.TotalSeconds:0.#} s "
+            + "(--dial-timeout)");
+    }
+
+    /// <summary>Logs in if there is a user.</summary>
+    /// <exception cref="CtlException">The login failed. The inner exception has the cause.</exception>
+    public static async Task LogInAsync(Connection connection)
+    {
+        try
+        {
+            if (connection.Settings.LogsIn)
             {
                 await connection.ConnectAsync();
             }
-
-            return connection;
         }
         catch (KvException problem)
         {
-            connection.Dispose();
             throw new CtlException(ExitCode.BadConnection, problem.Message, problem);
         }
     }

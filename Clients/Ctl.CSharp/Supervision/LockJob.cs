@@ -18,10 +18,10 @@ internal static class LockJob
     /// <param name="end">Kills the program and its descendants.</param>
     /// <exception cref="TaskNotStartedException">The program cannot be started.</exception>
     public static async Task<int> RunAsync(
-        string[] program, IReadOnlyDictionary<string, string> variables, CancellationToken end)
+        string[] program, IReadOnlyDictionary<string, string?> variables, CancellationToken end)
     {
         using var job = new JobObject();
-        using var process = LockProgram.Starting(() => Start(program, variables, job));
+        using var process = Supervisor.Starting(() => Start(program, variables, job));
         ProcessExitStatus status;
         using (end.Register(job.Kill))
         {
@@ -41,7 +41,7 @@ internal static class LockJob
     }
 
     private static SafeProcessHandle Start(
-        string[] program, IReadOnlyDictionary<string, string> variables, JobObject job)
+        string[] program, IReadOnlyDictionary<string, string?> variables, JobObject job)
     {
         var start = Subprocess.Prepare(program, variables);
         // The program must not start a child before it is in the job.
@@ -69,9 +69,9 @@ internal static class LockJob
         var clock = Stopwatch.StartNew();
         while (job.ProcessCount > 0)
         {
-            if (clock.Elapsed >= LockProgram.KillLimit)
+            if (clock.Elapsed >= Supervisor.KillLimit)
             {
-                throw new CtlException(ExitCode.Error, "cannot stop all processes of the lock");
+                throw new CtlException(ExitCode.Error, "cannot stop all processes of the program");
             }
 
             job.Kill();

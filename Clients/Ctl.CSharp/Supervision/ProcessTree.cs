@@ -10,7 +10,6 @@ namespace Kv.Ctl.Supervision;
 internal sealed partial class ProcessTree : IDisposable
 {
     private const int SigKill = 9;
-    private const int SigTerm = 15;
     private const int NoHang = 1;
     private const int SetChildSubreaper = 36;
 
@@ -45,13 +44,13 @@ internal sealed partial class ProcessTree : IDisposable
             if (deadline.IsCompleted)
             {
                 killing.Start();
-                left.ForEach(id => _ = Kill(id, SigKill));
+                left.ForEach(id => _ = ProgramSignals.Kill(id, SigKill));
             }
 
-            if (killing.Elapsed >= LockProgram.KillLimit)
+            if (killing.Elapsed >= Supervisor.KillLimit)
             {
                 throw new CtlException(
-                    ExitCode.Error, $"cannot stop these processes of the lock: {string.Join(' ', left)}");
+                    ExitCode.Error, $"cannot stop these processes of the program: {string.Join(' ', left)}");
             }
 
             await Task.Delay(PollInterval);
@@ -62,7 +61,7 @@ internal sealed partial class ProcessTree : IDisposable
     /// <summary>Sends SIGTERM to descendants.</summary>
     public void Terminate(Unreached who) => Find()
         .FindAll(id => who == Unreached.All || GroupOf(id) != GroupOf(0))
-        .ForEach(id => _ = Kill(id, SigTerm));
+        .ForEach(id => _ = ProgramSignals.Kill(id, ProgramSignals.Terminate));
 
     /// <summary>Removes the adopted processes that have ended.</summary>
     public void ReapOrphans() => Reap(Find());
@@ -100,9 +99,6 @@ internal sealed partial class ProcessTree : IDisposable
             return null;
         }
     }
-
-    [LibraryImport("libc", EntryPoint = "kill")]
-    private static partial int Kill(int id, int signal);
 
     [LibraryImport("libc", EntryPoint = "getpgid")]
     private static partial int GroupOf(int id);

@@ -13,11 +13,6 @@ internal static partial class ProgramGuard
     private const int SetDescriptorFlags = 2;
     private const int CloseOnExec = 1;
 
-    /// <summary>A terminal or service manager sends these to all processes. The program decides what they
-    /// mean.</summary>
-    private static readonly PosixSignal[] GroupSignals =
-        [PosixSignal.SIGINT, PosixSignal.SIGQUIT, PosixSignal.SIGHUP, PosixSignal.SIGTERM];
-
     private static volatile bool s_isTerminated;
 
     /// <summary>The entry point of the guard's process.</summary>
@@ -38,7 +33,7 @@ internal static partial class ProgramGuard
         var exit = process.WaitForExitAsync();
         tree.Program = (process.Id, exit);
         var stopped = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        var closed = Background.RunOnThread(() => FollowOrders(orders, tree, stopped));
+        var closed = Background.RunOnThread(() => FollowOrders(orders, tree, new(process.Id, exit), stopped));
         bool hasExited;
         using (PosixSignalRegistration.Create(PosixSignal.SIGCHLD, _ => tree.ReapOrphans()))
         {
@@ -57,7 +52,7 @@ internal static partial class ProgramGuard
         }
 
         // A wrapper script ends at once after SIGTERM, while its children still need the lock to clean up.
-        await tree.EndAsync(WaitOutGraceAsync().WaitAsync(LockProgram.CleanupTime));
+        await tree.EndAsync(WaitOutGraceAsync().WaitAsync(Supervisor.CleanupTime));
         return hasExited ? process.ExitCode : (int)ExitCode.Error;
 
         async Task WaitOutGraceAsync()
@@ -77,13 +72,15 @@ internal static partial class ProgramGuard
             _ = SetFlags(number, SetDescriptorFlags, CloseOnExec);
         }
 
-        foreach (var signal in GroupSignals)
+        // A terminal or service manager sends these to all processes. The program decides what they mean.
+        foreach (var signal in ProgramSignals.Numbers.Values.Append(ProgramSignals.Terminate))
         {
             // The registration must last until the process exits.
-            _ = GCHandle.Alloc(PosixSignalRegistration.Create(signal, static one =>
+            _ = GCHandle.Alloc(PosixSignalRegistration.Create((PosixSignal)signal, one =>
             {
                 one.Cancel = true;
-                if (one.Signal == PosixSignal.SIGTERM)
+                GuardSignals.NoteReceived(signal);
+                if (signal == ProgramSignals.Terminate)
                 {
                     s_isTerminated = true;
                 }
@@ -95,7 +92,7 @@ internal static partial class ProgramGuard
     {
         try
         {
-            var start = Subprocess.Prepare(program, new Dictionary<string, string>());
+            var start = Subprocess.Prepare(program, new Dictionary<string, string?>());
             // If kvctl and the guard are killed together, only the system can still end the program.
             start.KillOnParentExit = true;
             // A SIGTERM for all processes cannot reach a program that does not exist yet.
@@ -124,7 +121,8 @@ internal static partial class ProgramGuard
     }
 
     /// <summary>After SIGTERM, the program may take its time, because kvctl still holds the lock.</summary>
-    private static void FollowOrders(string descriptor, ProcessTree tree, TaskCompletionSource stopped)
+    private static void FollowOrders(
+        string descriptor, ProcessTree tree, GuardSignals signals, TaskCompletionSource stopped)
     {
         using var pipe = new AnonymousPipeClientStream(PipeDirection.In, descriptor);
         while (pipe.ReadByte() is >= 0 and var order)
@@ -132,6 +130,14 @@ internal static partial class ProgramGuard
             if ((Order)order == Order.Stop)
             {
                 stopped.TrySetResult();
+            }
+            else if ((Order)order == Order.Reload)
+            {
+                _ = signals.ReloadAsync(pipe.ReadByte());
+            }
+            else if ((Order)order == Order.PassOn)
+            {
+                signals.PassOn(pipe.ReadByte());
             }
             else
             {

@@ -1,11 +1,10 @@
 using System.Diagnostics;
 using System.IO.Pipes;
 using System.Runtime.Versioning;
-using Microsoft.Win32.SafeHandles;
 
 namespace Kv.Ctl.Supervision;
 
-/// <summary>A second process of kvctl that runs the program of a lock, and ends the program and all its
+/// <summary>A second process of kvctl that runs a supervised program, and ends the program and all its
 /// descendants when kvctl closes a pipe. The system also closes that pipe when kvctl is killed. If the guard
 /// is killed instead, kvctl ends the descendants. This file has kvctl's side.</summary>
 /// <remarks>The guard adopts orphans, so that no descendant leaves its tree. A new process group would not
@@ -22,48 +21,60 @@ internal static partial class ProgramGuard
         TerminateAll,
         TerminateOtherGroups,
         Stop,
+
+        /// <summary>The next byte is the signal that makes the program read its files again.</summary>
+        Reload,
+
+        /// <summary>The next byte is a signal that kvctl has received, perhaps with its group.</summary>
+        PassOn,
     }
 
     /// <summary>Runs a program under a guard, and returns the program's exit code.</summary>
-    /// <param name="grace">The time between SIGTERM and SIGKILL after a loss.</param>
     /// <exception cref="TaskNotStartedException">The program cannot be started.</exception>
-    public static async Task<int> RunAsync(
-        string[] program, IReadOnlyDictionary<string, string> variables, SafeFileHandle? output,
-        TimeSpan grace, CancellationToken lost, CancellationToken stop)
+    public static async Task<int> RunAsync(Supervised program, CancellationToken lost, CancellationToken stop)
     {
         using var orphans = ProcessTree.Adopt();
-        var status = await RunGuardAsync(program, variables, output, grace, lost, stop);
+        var status = await RunGuardAsync(program, lost, stop);
         if (status.Signal is null)
         {
             return status.ExitCode;
         }
 
         orphans.Terminate(Unreached.All);
-        await orphans.EndAsync(Task.Delay(grace, CancellationToken.None));
+        await orphans.EndAsync(Task.Delay(program.Grace, CancellationToken.None));
         throw new CtlException(
-            ExitCode.Error, $"{program[0]} was stopped, because the process kv-lock-guard was killed");
+            ExitCode.Error, $"{program.Words[0]} was stopped, because the process kv-lock-guard was killed");
     }
 
     private static async Task<ProcessExitStatus> RunGuardAsync(
-        string[] program, IReadOnlyDictionary<string, string> variables, SafeFileHandle? output,
-        TimeSpan grace, CancellationToken lost, CancellationToken stop)
+        Supervised program, CancellationToken lost, CancellationToken stop)
     {
         using var orders = new AnonymousPipeServerStream(PipeDirection.Out, HandleInheritability.Inheritable);
         using var ordersEnd = orders.ClientSafePipeHandle;
         await using var relay = new SignalRelay(
-            who => Send(orders, who == Unreached.All ? Order.TerminateAll : Order.TerminateOtherGroups));
+            who => Send(orders, who == Unreached.All ? Order.TerminateAll : Order.TerminateOtherGroups),
+            endsAtHangup: program.Signals is null);
         // The probes of the relay have started, so only the guard inherits this pipe.
         using var report = new AnonymousPipeServerStream(PipeDirection.In, HandleInheritability.Inheritable);
         using var reportEnd = report.ClientSafePipeHandle;
         string[] command =
         [
             .. OwnProgram(), Command, orders.GetClientHandleAsString(), report.GetClientHandleAsString(),
-            $"{grace.Ticks}", LockProgram.Starting(() => Subprocess.Find(program[0])), .. program[1..],
+            $"{program.Grace.Ticks}", Supervisor.Starting(() => Subprocess.Find(program.Words[0])),
+            .. program.Words[1..],
         ];
-        var start = Subprocess.Prepare(command, variables);
-        start.StandardOutputHandle = output;
-        using var guard = LockProgram.Starting(() => Subprocess.Start(start, command[0]));
+        var start = Subprocess.Prepare(command, program.Variables);
+        start.StandardOutputHandle = program.Output;
+        using var guard = Supervisor.Starting(() => Subprocess.Start(start, command[0]));
         reportEnd.Dispose();
+        program.Signals?.Target = (signal, isReceived) =>
+        {
+            // The relay passes SIGTERM on, to all processes of the program.
+            if (signal != ProgramSignals.Terminate)
+            {
+                Send(orders, isReceived ? Order.PassOn : Order.Reload, (byte)signal);
+            }
+        };
         using var stopping = stop.Register(() => Send(orders, Order.Stop));
         using var closing = lost.Register(orders.Dispose);
         using var reader = new StreamReader(report);
@@ -72,11 +83,11 @@ internal static partial class ProgramGuard
         return string.IsNullOrEmpty(obstacle) ? status : throw new TaskNotStartedException(obstacle);
     }
 
-    private static void Send(AnonymousPipeServerStream orders, Order order)
+    private static void Send(AnonymousPipeServerStream orders, Order order, params byte[] arguments)
     {
         try
         {
-            orders.WriteByte((byte)order);
+            orders.Write([(byte)order, .. arguments]);
         }
         catch (Exception problem) when (problem is IOException or ObjectDisposedException)
         {

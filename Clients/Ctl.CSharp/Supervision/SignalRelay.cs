@@ -33,9 +33,12 @@ internal sealed class SignalRelay : IAsyncDisposable
     private readonly Task _relaying;
 
     /// <param name="terminate">Sends SIGTERM to the given processes.</param>
-    public SignalRelay(Action<Unreached> terminate)
+    /// <param name="endsAtHangup">False if the program gets SIGHUP itself.</param>
+    public SignalRelay(Action<Unreached> terminate, bool endsAtHangup)
     {
-        _signals = [Register(PosixSignal.SIGTERM), Register(PosixSignal.SIGHUP)];
+        PosixSignal[] ending =
+            endsAtHangup ? [PosixSignal.SIGTERM, PosixSignal.SIGHUP] : [PosixSignal.SIGTERM];
+        _signals = Array.ConvertAll(ending, Register);
         _relaying = RelayAsync(terminate, _end.Token);
     }
 
@@ -84,7 +87,7 @@ internal sealed class SignalRelay : IAsyncDisposable
 
         public Probe(bool isDetached)
         {
-            var start = HelperShell.Prepare("trap '' HUP INT QUIT; read -r line");
+            var start = HelperShell.Prepare("trap '' HUP INT QUIT USR1 USR2; read -r line");
             (start.RedirectStandardError, start.StartDetached) = (true, isDetached);
             try
             {

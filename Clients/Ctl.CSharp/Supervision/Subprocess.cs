@@ -12,7 +12,7 @@ internal static class Subprocess
     /// <param name="hasInput">Whether the program may read kvctl's standard input.</param>
     /// <exception cref="CtlException">The program cannot be started.</exception>
     public static async Task<int> RunAsync(
-        string[] program, IReadOnlyDictionary<string, string> variables, bool hasInput)
+        string[] program, IReadOnlyDictionary<string, string?> variables, bool hasInput)
     {
         using var process = Start(program, variables, hasInput);
         return await WaitAsync(process, CancellationToken.None);
@@ -29,7 +29,7 @@ internal static class Subprocess
 
     /// <exception cref="CtlException">The program cannot be started.</exception>
     public static Process Start(
-        string[] program, IReadOnlyDictionary<string, string> variables, bool hasInput)
+        string[] program, IReadOnlyDictionary<string, string?> variables, bool hasInput)
     {
         var start = Prepare(program, variables);
         start.RedirectStandardInput = !hasInput;
@@ -55,8 +55,9 @@ internal static class Subprocess
         }
     }
 
+    /// <param name="variables">The changes to kvctl's environment. A null removes a variable.</param>
     /// <exception cref="CtlException">The program is not in the PATH.</exception>
-    public static ProcessStartInfo Prepare(string[] program, IReadOnlyDictionary<string, string> variables)
+    public static ProcessStartInfo Prepare(string[] program, IReadOnlyDictionary<string, string?> variables)
     {
         var start = ProgramStart.Of(Find(program[0]), program[1..]);
         if (Terminal.Kind is { } terminal)
@@ -66,7 +67,11 @@ internal static class Subprocess
 
         foreach (var (name, value) in variables)
         {
-            start.Environment[name] = value;
+            start.Environment.Remove(name);
+            if (value is not null)
+            {
+                start.Environment[name] = value;
+            }
         }
 
         return start;

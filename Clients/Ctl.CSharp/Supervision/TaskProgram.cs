@@ -15,11 +15,15 @@ internal static class TaskProgram
     public static async Task RunAsync(
         string[] program, string name, TaskTurn turn, CancellationToken ended)
     {
-        LockProgram.Starting(() => Subprocess.Require(program[0]));
+        Supervisor.Starting(() => Subprocess.Require(program[0]));
         using var output = HasOneLog ? Console.OpenStandardErrorHandle() : null;
         using var tap = ErrorTap.TryStart(turn.Output.Add);
-        var code = await LockProgram.RunAsync(
-            program, turn.VariablesOf(name), turn.Claim, turn.Claim.Keeper!.Ended, ended, output);
+        var supervised = new Supervised(program, turn.VariablesOf(name)!)
+        {
+            Grace = Supervisor.GraceOf(turn.Claim),
+            Output = output,
+        };
+        var code = await Supervisor.RunAsync(supervised, turn.Claim.Keeper!.Ended, ended);
         if (code != 0)
         {
             throw new CtlException((ExitCode)code, $"exit status {code}");

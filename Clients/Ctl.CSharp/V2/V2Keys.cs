@@ -148,7 +148,7 @@ internal static class V2Keys
                 continue;
             }
 
-            await Subprocess.RunAsync(run.Words[1..], new Dictionary<string, string>
+            await Subprocess.RunAsync(run.Words[1..], new Dictionary<string, string?>
             {
                 ["ETCD_WATCH_ACTION"] = $"{response["action"]}",
                 ["ETCD_WATCH_MODIFIED_INDEX"] = $"{node["modifiedIndex"]}",

@@ -145,6 +145,8 @@ public sealed class ExportKvKeyCommand : KvConnectedCommandBase
             throw Conflict($"-AsText needs the format Json, Yaml, Toml or Psd1, not {format}."),
         not KvFileFormat.Env when UpperCase || IsTyped(nameof(VariableSeparator)) =>
             throw Conflict($"-UpperCase and -VariableSeparator need the format Env, not {format}."),
+        _ when VariableSeparator?.Contains(":") == true =>
+            throw Conflict("Docker Compose ends a name at a colon. Use -VariableSeparator __ instead."),
         not KvFileFormat.Csv when NoFormulaEscape =>
             throw Conflict($"-NoFormulaEscape needs the format Csv, not {format}."),
         not KvFileFormat.Folder when Delete =>
@@ -191,9 +193,12 @@ public sealed class ExportKvKeyCommand : KvConnectedCommandBase
         using var file = new StreamWriter(part) { NewLine = "\n" };
         try
         {
-            var isValid = Separator.All(c => char.IsLetterOrDigit(c) || c is '_' or '.' or '-');
-            var replacement = VariableSeparator ?? (isValid ? Separator : VariableNames.DefaultSeparator);
-            var names = new VariableNames(replacement, UpperCase, StringComparer.Ordinal, Separator);
+            var isValid = Separator.All(c => c != ':' && VariableNames.IsNameCharacter(c));
+            var replacement = VariableSeparator ?? (isValid ? Separator : SettingName.VariableSeparator);
+            var names = new VariableNames(replacement, UpperCase, StringComparer.Ordinal, Separator)
+            {
+                IsForFile = true,
+            };
             var form = NoFormulaEscape ? "RawCsv" : $"{format}";
             FormatLibrary.Write(form, file, Separator, AsArray, key => names.Add(key), rows);
         }

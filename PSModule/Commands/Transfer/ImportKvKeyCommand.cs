@@ -110,7 +110,8 @@ public sealed class ImportKvKeyCommand : KeyFileCommandBase
             return;
         }
 
-        var byFile = Write(writer, rows, layers).ToLookup(one => layers.Values[KvText.Decode(one.Key)].Path);
+        var byFile = Write(writer, rows, layers)
+            .ToLookup(one => layers.Values[KvText.Decode(one.Key)].Source);
         layers.Files.ForEach(
             file => WriteObject(new KvExport(file.Path, byFile[file.Path].Count(), file.Revision)));
     }
@@ -130,7 +131,7 @@ public sealed class ImportKvKeyCommand : KeyFileCommandBase
         {
             KeepsExisting = IfAbsent,
             TakesOverExpiring = IncludeLeased,
-            Shape = layers,
+            Files = layers is null ? null : new(layers.Tree, new KeyPrefix(Prefix, Separator).Folder),
         };
 
         KeyValue RowOf(KeyWrite row) => Secret || row.SecretType is not null

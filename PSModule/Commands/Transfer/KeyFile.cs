@@ -16,6 +16,9 @@ namespace Kv.PowerShell.Commands;
 
 internal sealed class KeyFile(string path, KvFileFormat format, string separator)
 {
+    /// <summary>The beginning of each value that sops has encrypted.</summary>
+    private static readonly byte[] SopsValue = KvText.Encode("ENC[AES256_GCM,data:");
+
     public string FullName => path;
 
     public bool IsExact => format == KvFileFormat.Exact;
@@ -87,6 +90,13 @@ internal sealed class KeyFile(string path, KvFileFormat format, string separator
             var place = copy.Line > 0 ? $"{path}, line {copy.Line}" : path;
             var message = $"{place}: {SecretValues.ReferenceRefusal(KvText.Encode(copy.Key))}";
             throw new KvValueException(KvErrorId.KeyIsSecret, ErrorCategory.InvalidData, message);
+        }
+
+        if (values.Find(static entry => KeyBytes.Begins(entry.Value!, SopsValue)) is { } encrypted)
+        {
+            throw Invalid(
+                $"{path}: sops has encrypted the value of '{encrypted.Key}'. Decrypt the file with "
+                + "'sops decrypt', and store the result with Import-KvKey -Secret.");
         }
 
         _ = values.Exists(entry => WarnsOfLock(FileEntry.Row(entry.Key, entry.Value!), warn));

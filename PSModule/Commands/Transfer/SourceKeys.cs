@@ -94,7 +94,13 @@ internal sealed class SourceKeys(string source, string destination, string separ
             : throw KvValueException.Secret(key, Advice);
     }
 
-    private IEnumerable<FileEntry> Lists(List<FileEntry> entries) =>
-        ListNames.Find(entries.Select(entry => entry.Key.Substring(destination.Length)), separator)
-            .Select(list => new FileEntry(destination + list, EntryKind.List, null, 0));
+    private IEnumerable<FileEntry> Lists(List<FileEntry> entries)
+    {
+        var keys =
+            entries.Select(one => new Setting(one.Key.Substring(destination.Length), SettingKind.Value));
+        return
+            from setting in new SettingTree(keys, separator).WithLists().Settings
+            where setting.Kind == SettingKind.List
+            select new FileEntry(destination + setting.Key, EntryKind.List, null, 0);
+    }
 }

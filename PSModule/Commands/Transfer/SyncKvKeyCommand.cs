@@ -217,14 +217,14 @@ public sealed partial class SyncKvKeyCommand : KeyFileCommandBase
     {
         var layers = ReadLayers(
             (file, key) => file.IsExact ? RequirePrefix(file.FullName, key) : Destination.KeyOf(key));
-        Sync(string.Join(", ", Files), layers.Rows(), layers);
+        Sync(string.Join(", ", Files), layers.Rows(), layers.Tree, layers.Values);
     }
 
     private void SyncPiped()
     {
         var wanted = _piped.Rows;
         wanted.ForEach(row => RequirePrefix("The pipeline", KvText.Decode(row.Key)));
-        Sync("the piped keys", wanted, new(Separator));
+        Sync("the piped keys", wanted, new(wanted.Select(Setting.WholeKey), Separator), []);
     }
 
     private void SyncSource()
@@ -247,10 +247,12 @@ public sealed partial class SyncKvKeyCommand : KeyFileCommandBase
             WriteWarning($"The destination lacks the secret '{key}'. Write it with Set-KvKey -Secret.");
         }
 
-        Sync($"the prefix '{source}'", layers.Rows(), layers);
+        Sync($"the prefix '{source}'", layers.Rows(), layers.Tree, layers.Values);
     }
 
-    private void Sync(string target, List<KeyValue> wanted, KeyLayers layers)
+    /// <param name="sources">The settings of those keys whose file or folder a difference names.</param>
+    private void Sync(
+        string target, List<KeyValue> wanted, SettingTree files, Dictionary<string, Setting> sources)
     {
         if (Delete && wanted.Count == 0)
         {
@@ -268,7 +270,7 @@ public sealed partial class SyncKvKeyCommand : KeyFileCommandBase
             Deletes = Delete,
             IncludesLeased = Delete && IncludeLeased,
             TakesOverExpiring = IncludeLeased,
-            Shape = layers,
+            Files = new(files, Destination.Folder),
         };
         var change = PlanChange(intent) with { AllowsLarge = Large };
         var plan = OutPlan is null ? null : SavedPlan.Of(Used.Client.Cluster.Id, intent, change);
@@ -290,7 +292,7 @@ public sealed partial class SyncKvKeyCommand : KeyFileCommandBase
         }
 
         string? SourceOf(Difference one) =>
-            layers.Values.TryGetValue(KvText.Decode(one.Key), out var value) ? value.Path : null;
+            sources.TryGetValue(KvText.Decode(one.Key), out var value) ? value.Source : null;
     }
 
     /// <summary>Piped keys and the format Exact have full names, so -Prefix only limits which keys may

@@ -9,8 +9,8 @@ public sealed partial class CoreLayerTests
 {
     private static readonly string[] Layers =
     [
-        "Text", "Messages", "Host", "Logins", "Members", "Calls", "Keys", "Watches", "Leases", "Locks",
-        "Secrets", "Changes", "Security", "Tasks",
+        "Text", "Messages", "Host", "Logins", "Members", "Calls", "Keys", "Settings", "Watches", "Leases",
+        "Locks", "Secrets", "Changes", "Security", "Tasks",
     ];
 
     private static readonly string Root = Path.Combine(DocsPage.Repository, "Clients", "Core");

@@ -13,7 +13,10 @@ namespace Kv.Client.Tests;
 public sealed partial class DocsTests(SharedServer shared)
 {
     private static readonly string[] Sources =
-        [nameof(DocsTests), nameof(RecipeTests), nameof(TelemetryTests), nameof(WebFactoryTests)];
+    [
+        nameof(DocsTests), nameof(RecipeTests), nameof(TelemetryTests), nameof(WebFactoryTests),
+        nameof(SettingsCacheTests),
+    ];
 
     [Fact]
     public void The_page_has_the_code_that_is_tested() => Assert.All(

@@ -19,7 +19,7 @@ public sealed class HostingTests(SharedServer server)
     public async Task Options_change_by_whole_revisions_and_outlast_an_invalid_value()
     {
         var builder = CreateBuilder(server.ConnectionString);
-        builder.AddKvConfiguration("kv", "pair/");
+        builder.AddKvConfiguration("kv", "pair/", optional: true);
         builder.Services.Configure<Pair>(builder.Configuration.GetSection("Section"));
         using var host = builder.Build();
         var seen = new ConcurrentQueue<Pair>();
@@ -53,7 +53,7 @@ public sealed class HostingTests(SharedServer server)
         await log.WhenLoggedAsync("failed to apply the settings");
         Assert.Throws<InvalidOperationException>(() => options.CurrentValue);
         var report = await host.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync();
-        Assert.Equal((1, HealthStatus.Healthy), (last.Left, report.Status));
+        Assert.Equal((1, HealthStatus.Degraded), (last.Left, report.Status));
         using var second = Build();
         await Assert.ThrowsAsync<InvalidOperationException>(() => second.StartAsync());
 
@@ -84,7 +84,8 @@ public sealed class HostingTests(SharedServer server)
         builder.AddKvClient("kv", options => options.Timeout = brief);
         builder.AddKvConfiguration("kv", "outage/", optional: true, brief, options => options.TimeProvider = clock);
         using var host = builder.Build();
-        Assert.Equal((HealthStatus.Unhealthy, HealthStatus.Degraded), (await HealthAsync("kv"), await HealthAsync("kv:outage/")));
+        Assert.Equal(HealthStatus.Degraded, await HealthAsync("kv"));
+        Assert.Equal(HealthStatus.Degraded, await HealthAsync("kv:outage/"));
 
         relay.IsCut = false;
         await Eventually.Holds(async () => await HealthAsync("kv:outage/") == HealthStatus.Healthy, "the settings arrive");
@@ -151,6 +152,26 @@ public sealed class HostingTests(SharedServer server)
         Assert.Single(substitute.ReceivedCalls());
     }
 
+    [Theory]
+    [InlineData(HealthStatus.Degraded)]
+    [InlineData(HealthStatus.Unhealthy)]
+    public async Task An_outage_is_degraded_unless_the_application_chooses_otherwise(HealthStatus status)
+    {
+        using var relay = FaultyRelay.To(server.Server.Endpoint);
+        relay.IsCut = true;
+        var builder = CreateBuilder($"Endpoints={relay.Url};Timeout=0.05");
+        builder.AddKvClient("kv");
+        if (status == HealthStatus.Unhealthy)
+        {
+            builder.Services.Configure<HealthCheckServiceOptions>(
+                health => health.Registrations.Single().FailureStatus = status);
+        }
+
+        using var host = builder.Build();
+
+        Assert.Equal(status, (await CheckAsync(host)).Status);
+    }
+
     [Fact]
     public async Task Another_default_client_does_not_hide_an_outage()
     {
@@ -162,10 +183,15 @@ public sealed class HostingTests(SharedServer server)
         builder.Services.AddSingleton(services => services.GetRequiredKeyedService<IKvClient>("other"));
         using var host = builder.Build();
         var report = await host.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync();
-        Assert.Equal(HealthStatus.Unhealthy, report.Entries["kv"].Status);
+        Assert.Equal(HealthStatus.Degraded, report.Entries["kv"].Status);
     }
 
     internal static HostApplicationBuilder CreateBuilder(string connection) => Host.CreateEmptyApplicationBuilder(new() { Args = [$"--ConnectionStrings:kv={connection}"] });
+
+    /// <summary>Returns the result of the first health check.</summary>
+    internal static async Task<HealthReportEntry> CheckAsync(IHost host) =>
+        (await host.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync())
+            .Entries.First().Value;
 
     private sealed class Pair
     {

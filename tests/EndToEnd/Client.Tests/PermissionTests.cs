@@ -1,4 +1,7 @@
 using Grpc.Core;
+using Kv.Client.Core.Changes;
+using Kv.Client.Core.Settings;
+using Kv.Client.Core.Text;
 using Kv.Client.Tests.Faults;
 
 namespace Kv.Client.Tests;
@@ -37,6 +40,27 @@ public sealed class PermissionTests(PermissionTests.Users users) : IClassFixture
         Assert.True(await leaders.MoveNextAsync() && leaders.Current is null);
         Assert.DoesNotContain("denied", log.Text);
         await users.RunAsync("both", "lock", "job", "--max-holders=2", "--", "dotnet", "--version");
+    }
+
+    [Fact]
+    public async Task An_import_searches_the_sections_that_its_user_may_read_for_other_spellings()
+    {
+        using var kv = TestClients.Client(users.Of("both"));
+        await kv.PutAsync("job/Db/Host", "1");
+        var writer = new ChangeWriter(kv.Connection.Core, maySplit: false);
+
+        await ImportAsync("job/Db/Port");
+        var problem = await Assert.ThrowsAsync<KvException>(() => ImportAsync("job/db:host"));
+
+        Assert.Contains("'job/Db/Host' and the new key 'job/db:host'", problem.Message);
+
+        // Without a prefix, the search begins with the whole store, which this user may not read.
+        Task ImportAsync(string key)
+        {
+            var setting = Setting.WholeKey(new() { Key = KvText.Encode(key) });
+            var import = new ImportIntent([setting.Row!]) { Files = new(new([setting]), Prefix: "") };
+            return writer.WriteAsync(import, CancellationToken.None);
+        }
     }
 
     [Theory]

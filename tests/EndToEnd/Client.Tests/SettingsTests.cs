@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Text;
 using System.Text.Json;
@@ -72,9 +73,10 @@ public sealed class SettingsTests(SharedServer server) : IDisposable
     public async Task The_application_warns_where_keys_bind_differently()
     {
         await File.WriteAllTextAsync(_file, """{"Mail": {"Host": "new", "Proxy": "null"}}""");
-        await _kv.PutAsync("store/mail/host", "old");
         using var shell = ModuleDriver.Connect(new([server.Server.Endpoint]));
         await ModuleDriver.RunAsync(shell, $"$null = Import-KvKey '{_file}' -Prefix store; 'done'");
+        await _kv.PutAsync("store/mail/host", "old");
+        await _kv.PutAsync("store/Mail/Host", "new");
 
         using var log = new TestLog();
         var builder = HostingTests.CreateBuilder(server.ConnectionString);
@@ -103,6 +105,66 @@ public sealed class SettingsTests(SharedServer server) : IDisposable
 
         var loaded = Assert.Single(settings.AsEnumerable(), pair => pair.Value is not null);
         Assert.Equal(expected, $"{loaded.Key}={loaded.Value}");
+    }
+
+    [Fact]
+    public async Task Several_prefixes_combine_at_one_revision_and_reload_only_for_a_changed_value()
+    {
+        await _kv.Transaction()
+            .Put("base/Db__Port", "1").Put("base/Left", "0").Put("base/Hosts/0", "a").Put("base/Hosts/1", "b")
+            .Put("own/Hosts/0", "c").Put("own/Right", "0").CommitAsync();
+        using var settings = new ConfigurationManager();
+        settings.AddKv(server.ConnectionString, ["base", "own/"]);
+        Assert.Equal(("1", "c", null), (settings["Db:Port"], settings["Hosts:0"], settings["Hosts:1"]));
+        ConcurrentQueue<(string? Left, string? Right)> reloads = [];
+        using var listener = ChangeToken.OnChange(
+            ((IConfiguration)settings).GetReloadToken,
+            () => reloads.Enqueue((settings["Left"], settings["Right"])));
+
+        for (var i = 1; i <= 20; i++)
+        {
+            await _kv.PutAsync("base/Db__Port", "1");
+            await _kv.PutAsync("base/Hosts/1", $"hidden {i}");
+            await using var held = await _kv.LockAsync("own/deploy");
+            await _kv.Transaction().Put("base/Left", $"{i}").Put("own/Right", $"{i}").CommitAsync();
+        }
+
+        await Eventually.Holds(() => reloads.LastOrDefault().Left == "20", "the last change arrives");
+        Assert.All(reloads, one => Assert.Equal(one.Left, one.Right));
+        Assert.Equal(reloads.Distinct().Where(one => one.Left != "0"), reloads);
+    }
+
+    [Theory]
+    [InlineData("typo/", "there are no keys below typo/; check the prefix, or pass optional: true")]
+    [InlineData("spelled/", "'db__host' in spelled/ and 'Db/Host' in needed/")]
+    public async Task Required_settings_stop_the_start(string prefix, string reason)
+    {
+        await _kv.Transaction().Put("needed/Db/Host", "1").Put("spelled/db__host", "2").CommitAsync();
+        var builder = HostingTests.CreateBuilder(server.ConnectionString);
+
+        var problem = Assert.Throws<InvalidDataException>(
+            () => builder.AddKvConfiguration("kv", ["needed/", prefix]));
+
+        Assert.Contains(reason, problem.Message);
+    }
+
+    [Fact]
+    public async Task A_running_application_keeps_the_settings_of_a_removed_folder_and_is_degraded()
+    {
+        await _kv.PutAsync("removed/Color", "blue");
+        var builder = HostingTests.CreateBuilder(server.ConnectionString);
+        builder.AddKvConfiguration("kv", "removed/");
+        using var host = builder.Build();
+
+        await _kv.DeletePrefixAsync("removed/");
+
+        await WhenAsync(HealthStatus.Degraded);
+        Assert.Equal("blue", builder.Configuration["Color"]);
+        await _kv.PutAsync("removed/Color", "blue");
+        await WhenAsync(HealthStatus.Healthy);
+
+        Task WhenAsync(HealthStatus status) => Eventually.Holds(
+            async () => (await HostingTests.CheckAsync(host)).Status == status, $"the check is {status}");
     }
 
     [Fact]

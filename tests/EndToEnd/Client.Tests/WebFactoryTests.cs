@@ -2,6 +2,8 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Mvc.Testing;
 using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Program = Kv.Client.Tests.WebFactoryTests;
@@ -66,15 +68,29 @@ public sealed class WebFactoryTests(SharedServer server)
         Assert.Equal("invalid", builder.Configuration[Setting]);
     }
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void A_connection_string_that_never_arrives_fails_the_build(bool optional)
+    [Fact]
+    public void A_connection_string_that_never_arrives_fails_the_build()
     {
         var builder = HostingTests.CreateBuilder("");
-        builder.AddKvConfiguration("kv", "web/", optional);
+        builder.AddKvConfiguration("kv", "web/");
         var problem = Assert.Throws<InvalidOperationException>(builder.Build);
         Assert.Contains($"{Setting} is missing", problem.Message);
+    }
+
+    [Fact]
+    public async Task Optional_settings_without_a_connection_string_are_skipped()
+    {
+        using var log = new TestLog();
+        var builder = HostingTests.CreateBuilder("");
+        builder.AddKvConfiguration("kv", "web/", optional: true, Timeout.InfiniteTimeSpan);
+        builder.Configuration.AddKv(connectionString: null, "web/", optional: true);
+        builder.Services.AddSingleton<ILoggerFactory>(log);
+
+        using var host = builder.Build();
+
+        await host.StartAsync();
+        Assert.Equal(HealthStatus.Healthy, (await HostingTests.CheckAsync(host)).Status);
+        Assert.Contains($"Skipping the optional settings under web/, because {Setting}", log.Text);
     }
 
     internal static void RunApplication(string[] arguments)

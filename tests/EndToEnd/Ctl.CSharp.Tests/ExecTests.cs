@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 using Harness;
-using Kv.Ctl.Commands;
+using Kv.Ctl.Exec;
 using Xunit;
 
 namespace Kv.Ctl.Tests;
@@ -125,7 +125,9 @@ public sealed class ExecTests(TwoStores servers)
     [Trait("Tier", "extended")]
     [InlineData("c1/a/b=1 c1/a__b=2", "--prefix=c1", "'c1/a/b' and 'c1/a__b' would both set")]
     [InlineData("c2/a=1 c2/A=2", "--prefix=c2 --upper-case", "'c2/A' and 'c2/a' would both set")]
-    [InlineData("c3/db/a=1 c4/Db:A=2", "--prefix=c3 --prefix=c4", "'c3/db/a' and 'c4/Db:A' are two")]
+    [InlineData("c3/db/a=1 c4/Db:A=2", "--prefix=c3 --prefix=c4", "'Db:A' in c4/ and 'db/a' in c3/")]
+    [InlineData("c7/l/0=1 c7/l/1=1 c8/l__0=2", "--prefix=c7 --prefix=c8", "would mix two lists")]
+    [InlineData("c9/api-key=1", "--prefix=c9 --separator=_ --upper-case", "gives API_KEY")]
     [InlineData("c5/a=1", "--prefix=typo --prefix=c5", "no keys below typo/")]
     [InlineData("c6/ld/preload=1", "--prefix=c6 --separator=_ --upper-case", "--allow LD_PRELOAD")]
     public async Task The_program_does_not_start_with_doubtful_keys(string keys, string flags, string reason)
@@ -155,6 +157,7 @@ public sealed class ExecTests(TwoStores servers)
 
     [Theory]
     [InlineData("--prefix=login/", "")]
+    [InlineData("--prefix=login/ --watch", "")]
     [InlineData("--prefix=login/ --inherit-login", "ours")]
     [InlineData("--prefix=login/ --prefix=own-login/", "theirs")]
     public async Task The_program_inherits_the_password_only_on_request(string flags, string password)
@@ -178,9 +181,13 @@ public sealed class ExecTests(TwoStores servers)
         var environment = inherited.Split(' ').Select(one => one.Split('='))
             .ToDictionary(one => one[0], string? (one) => one[1]);
 
-        LoginVariables.RemoveFrom(environment, identity);
+        foreach (var (name, value) in LoginVariables.Removal(environment.GetValueOrDefault, identity))
+        {
+            environment[name] = value;
+        }
 
-        Assert.Equal(rest.Split(' '), environment.Select(one => $"{one.Key}={one.Value}").Order());
+        var kept = environment.Where(one => one.Value is not null);
+        Assert.Equal(rest.Split(' '), kept.Select(one => $"{one.Key}={one.Value}").Order());
     }
 
     [Theory]
@@ -194,9 +201,6 @@ public sealed class ExecTests(TwoStores servers)
     [InlineData("ENV", "$(id)", "which code runs")]
     [InlineData("NODE_TLS_REJECT_UNAUTHORIZED", "0", "--allow NODE_TLS_REJECT_UNAUTHORIZED")]
     [InlineData("SSL_CERT_FILE", "x", "whether TLS protects")]
-    [InlineData("PATH=/tmp:", "x", "not the name of a variable")]
-    [InlineData("BASH_FUNC_ls%%", "x", "not the name of a variable")]
-    [InlineData("db host", "x", "not the name of a variable")]
     [InlineData("A", "x\0y", "not text")]
     public void A_key_is_refused(string name, string value, string reason) =>
         Assert.Contains(reason, VariableRules.FindProblem(name, value, ["OTHER"]), StringComparison.Ordinal);

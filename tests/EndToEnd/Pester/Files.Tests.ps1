@@ -170,7 +170,7 @@ Describe 'Import-KvKey reports with file and line' -Tag Extended {
     It '<why>' -ForEach @(
         @{ file = 'a.yaml'; text = "a: 1`nb: 2`na: 3"; why = "line 3: duplicate key 'a', first in line 1" }
         @{ file = 'a.yaml'; text = "a: 1`nb: !secret db"; why = "line 2: *resolve the tag '!secret'*" }
-        @{ file = 'a.yaml'; text = "a: *b"; why = "line 1: undefined anchor &b" }
+        @{ file = 'a.yaml'; text = "a: *b"; why = "line 1: undefined anchor; put a text with a * in quotes" }
         @{ file = 'a.yaml'; text = "a: 1`n b: 2"; why = 'line 2: *invalid mapping' }
         @{ file = 'a.yaml'; text = "c: 2`nx:`n  y: 1`na:`n`tb: 1"; why = 'line 5: *invalid tab as indentation' }
         @{ file = 'a.yaml'; text = "b: 1`na: [1, 2`nb: 3"; why = 'line 2: a bracket or quote is not closed*' }
@@ -250,7 +250,7 @@ Describe 'A file from Export-KvKey' -Tag Extended {
     }
 
     It 'has the line <line> in a .env file' -ForEach @(
-        @{ value = 'C:\dir\'; line = 'A=C:\dir\' }, @{ value = '#$x'; line = 'A=''#$x''' }
+        @{ value = 'C:\dir'; line = 'A=''C:\dir''' }, @{ value = '#$x'; line = 'A=''#$x''' }
         @{ value = "it's"; line = 'A="it''s"' }, @{ value = '\\host\a'; line = 'A="\\\\host\\a"' }
     ) {
         Set-KvKey env/A $value
@@ -260,7 +260,7 @@ Describe 'A file from Export-KvKey' -Tag Extended {
 
     It 'is not written as .env if other programs would misread <key>=<value>' -ForEach @(
         @{ key = 'A'; value = 'a b\' }, @{ key = 'A'; value = '${B}' }, @{ key = 'A'; value = 'it''s $5' }
-        @{ key = 'db host'; value = '1' }
+        @{ key = 'db host'; value = '1' }, @{ key = 'A'; value = 'C:\dir\' }
     ) {
         Remove-KvKey env/ -Prefix -Force
         Set-KvKey env/$key $value
@@ -345,6 +345,7 @@ Describe 'A file from Export-KvKey' -Tag Extended {
     }
 
     It 'contains binary values if the format supports them; otherwise the error names the key' {
+        Remove-KvKey back/ -Prefix -Force
         Set-KvKey bytes/a ([byte[]](0, 255))
         foreach ($file in 'b.yaml', 'bytes/') {
             $null = Export-KvKey $TestDrive/$file -Prefix bytes/

@@ -15,7 +15,9 @@ Describe '<_>' -Tag Extended -ForEach 'Sync-KvKey', 'Import-KvKey' {
 
     It 'refuses <File> next to the stored key <Key>, and names the command that removes keys' -ForEach @(
         @{ File = '{a: 1, password: ~}'; Key = 'password' }, @{ File = '{a: 1, l: [x]}'; Key = 'l/1/a' }
-        @{ File = '{a: 1, l: []}'; Key = 'l/1001/total' }
+        @{ File = '{a: 1, l: []}'; Key = 'l/1001/total' }, @{ File = '{a: 1, l: [x]}'; Key = 'l/note' }
+        @{ File = '{a: 1, n: ~}'; Key = 'n/a' }, @{ File = 'Checkout: false'; Key = 'Checkout/EnabledFor/0/Name' }
+        @{ File = 'Checkout: {Name: a}'; Key = 'Checkout' }, @{ File = 'db: {host: a}'; Key = 'DB__HOST' }
     ) {
         Set-KvKey app/$Key old
         Set-Content one.yaml $File
@@ -49,7 +51,7 @@ Describe '<_>' -Tag Extended -ForEach 'Sync-KvKey', 'Import-KvKey' {
         @{ base = '{"a:b": 1, "a:c": 1}'; later = '{"a:b": 2, a: {d: 2}}'; keys = 'a/d=2 a:b=2 a:c=1' }
         @{ base = 'a: {b: 1}'; later = 'a: 2'; keys = 'a=2' }
         @{ base = 'a: 2'; later = 'a: {b: 1}'; keys = 'a/b=1' }
-        @{ base = '{proxy: 1, PROXY: 1}'; later = 'PROXY: 2'; keys = 'PROXY=2 proxy=1' }
+        @{ base = 'PROXY: 1'; later = '{proxy: 2, PROXY: 2}'; keys = 'PROXY=2 proxy=2' }
     ) {
         Set-Content base.yaml $base
         Set-Content later.yaml $later
@@ -58,10 +60,10 @@ Describe '<_>' -Tag Extended -ForEach 'Sync-KvKey', 'Import-KvKey' {
     }
 
     It 'replaces the items of a stored list, and keeps the other keys' {
-        'l/0', 'l/note', 'l2/0', 'n/a' | ForEach-Object { Set-KvKey app/$_ old }
+        'l/0', 'l2/0', 'nn' | ForEach-Object { Set-KvKey app/$_ old }
         Set-Content one.yaml '{l: [x], n: ~, z: []}'
         $null = & $command one.yaml -Prefix app/ 6> $null
-        Get-Text | Should -Be 'l/0=x l/note=old l2/0=old n/a=old'
+        Get-Text | Should -Be 'l/0=x l2/0=old nn=old'
     }
 
     It 'needs an explicit order for <first> and <second>' -ForEach @(
@@ -92,6 +94,35 @@ Describe '<_>' -Tag Extended -ForEach 'Sync-KvKey', 'Import-KvKey' {
         Set-Content later.json $later
         { & $command base.json, later.json -Prefix app/ } |
             Should -Throw '*later.json and *base.json are one setting for .NET*' -ErrorId 'KvExportInvalid*'
+        Get-Text | Should -BeNullOrEmpty
+    }
+
+    It 'refuses a variable of a later .env file that spells a setting differently' {
+        Set-Content base.yaml 'Db: { Host: base }'
+        Set-Content later.env 'Db__Host=later'
+        { & $command base.yaml, later.env -Prefix app/ } |
+            Should -Throw "*'app/Db__Host' in *later.env and 'app/Db/Host' in *base.yaml*" -ErrorId 'KvExportInvalid*'
+    }
+
+    It 'refuses <_>, which would hide a secret' -ForEach '{"Db:Password": "x"}', '{"db": {"password": "x"}}' {
+        Set-KvKey app/Db/Password real -Secret
+        Set-Content one.json $_
+        { & $command one.json -Prefix app/ } | Should -Throw "*'app/Db/Password' and the new key 'app/db?password'*secret*"
+        (Get-KvKey app/ -Prefix).Key | Should -BeExactly app/Db/Password
+    }
+
+    It 'finds another spelling behind a large section that the file does not have' {
+        Set-Content many.csv ('Key,Value', (1..1500 | ForEach-Object { "Items/$_,1" }), 'Zone,old' | ForEach-Object { $_ })
+        $null = Import-KvKey many.csv -Prefix app/
+        Set-Content one.yaml 'zone: new'
+        { & $command one.yaml -Prefix app/ } | Should -Throw "*'app/Zone' and the new key 'app/zone'*"
+    }
+
+    It 'refuses <name> from sops' -ForEach @(
+        @{ name = 'sops.yaml'; form = "a: {0}" }, @{ name = 'sops.json'; form = '{{"a": "{0}"}}' }, @{ name = 'sops.env'; form = 'a={0}' }
+    ) {
+        Set-Content $name ($form -f 'ENC[AES256_GCM,data:YQ==,iv:Yg==,tag:Yw==,type:str]')
+        { & $command $name -Prefix app/ } | Should -Throw "*sops has encrypted the value of 'a'*" -ErrorId 'KvExportInvalid*'
         Get-Text | Should -BeNullOrEmpty
     }
 

@@ -39,9 +39,9 @@ AfterAll {
 
 Describe 'The recipes' -Tag Extended {
     It 'are short, and the README shows one' {
-        $recipes | Should -HaveCount 9
+        $recipes | Should -HaveCount 8
         $recipes | ForEach-Object { $_.Split("`n").Count | Should -BeLessOrEqual 8 }
-        Select-String Set-StrictMode ?.ps1 | Should -HaveCount 9
+        Select-String Set-StrictMode ?.ps1 | Should -HaveCount 8
         (Get-Content -Raw "$PSScriptRoot/../../../README.md").Contains($recipes[3]) | Should -BeTrue
     }
 
@@ -80,46 +80,12 @@ Describe 'The recipes' -Tag Extended {
     }
 
     It 'number builds and read flags' {
-        "$(./7.ps1)" | Should -Be 'build 1 False'
+        "$(./6.ps1)" | Should -Be 'build 1 False'
         Set-KvKey flags/other on
         Set-KvKey flags/signing $true
-        "$(./7.ps1)" | Should -Be 'build 2 True'
+        "$(./6.ps1)" | Should -Be 'build 2 True'
         Set-KvKey flags/signing $false
-        "$(./7.ps1)" | Should -Be 'build 3 False'
-    }
-
-    It 'reload after the start and after changes' -Tag Extended {
-        Set-Content reload.ps1 '(Get-Content -Raw web.json | ConvertFrom-Json).port; 2..9 | ForEach-Object { Set-KvKey web/port $_ }'
-        Set-KvKey web/port 1
-        ./6.ps1 | Select-Object -First 2 | Should -Be 1, 9
-    }
-
-    It 'reload only if the content differs from that of the last reload' -Tag Extended {
-        # The stand-in writes each port as one burst of changes, and then ends the script.
-        function Watch-KvKey { $ports | ForEach-Object { Set-KvKey web/port $_; $_ } }
-        Set-Content reload.ps1 '(Get-Content -Raw web.json | ConvertFrom-Json).port'
-        $ports = 10, 10, 11
-        ./6.ps1 | Should -Be 10, 11
-        $ports = 11, 12
-        ./6.ps1 | Should -Be 12
-
-        $ports = , 13
-        Move-Item reload.ps1 working.ps1
-        Set-Content reload.ps1 'exit 1'
-        { ./6.ps1 } | Should -Throw 'The reload failed.'
-        Move-Item working.ps1 reload.ps1 -Force
-        $ports = , 12
-        ./6.ps1 | Should -Be 12
-    }
-
-    It 'list a backend that registers with a time to live, until it expires' -Tag Extended {
-        Set-Content reload.ps1 @'
-(Get-Content -Raw web.json | ConvertFrom-Json).backends.psobject.Properties.Name -join ' '
-Get-KvKey web/backends/ -Prefix | Where-Object LeaseId | Remove-KvLease
-'@
-        Set-KvKey web/backends/fixed 10.0.0.1
-        Set-KvKey web/backends/registered 10.0.0.2 -TimeToLive 1h
-        ./6.ps1 | Select-Object -First 2 | Should -Be 'fixed registered', fixed
+        "$(./6.ps1)" | Should -Be 'build 3 False'
     }
 
     It 'run a program with keys as its environment' -Tag Unix {
@@ -130,16 +96,16 @@ Get-KvKey web/backends/ -Prefix | Where-Object LeaseId | Remove-KvLease
         env "PATH=$(Split-Path (Get-Module Kv).ModuleBase)/kvnode:$env:PATH" sh exec.sh | Should -Be 'db1 --url=http://db:80'
     }
 
-    It 'work with pwsh -File: <_>' -Tag Core, Extended -ForEach '1.ps1 begin 43;1.ps1 deploy 43;1.ps1 end 43', '3.ps1', '7.ps1', '9.ps1' {
+    It 'work with pwsh -File: <_>' -Tag Core, Extended -ForEach '1.ps1 begin 43;1.ps1 deploy 43;1.ps1 end 43', '3.ps1', '6.ps1', '8.ps1' {
         foreach ($command in $_.Split(';')) { Invoke-File $command.Split(' ') | Select-Object -Last 1 | Should -Be 'exit 0' }
     }
 
     It 'keep a dead machine in the list, with the time when it was last seen' {
         $before = [datetime]::Now.AddSeconds(-1)
-        ./8.ps1
-        (./9.ps1).IsAlive | Should -BeTrue
+        ./7.ps1
+        (./8.ps1).IsAlive | Should -BeTrue
         Get-KvKey alive/ -Prefix | Remove-KvLease
-        $machine = ./9.ps1
+        $machine = ./8.ps1
         "$($machine.Machine) $($machine.IsAlive)" | Should -Be "$([Environment]::MachineName) False"
         $machine.LastSeen | Should -BeGreaterThan $before
     }

@@ -58,6 +58,20 @@ Describe 'Settings' -Tag Extended {
             Get-Text | Should -BeExactly 'Db/Host=a X__Y=b'
         }
 
+        It 'accept a colon, like kvctl exec, and get their keys back' {
+            Set-Keys Db:Host=a
+            Get-Export colon.env | Should -BeLike '* Db__Host=a'
+            Remove-KvKey app/ -Prefix -Force
+            $null = Import-KvKey colon.env -Prefix app/
+            Get-Text | Should -BeExactly 'Db:Host=a'
+        }
+
+        It 'are not written if a shell would drop a name' {
+            Set-Keys api-key=a
+            { Get-Export dash.env @{ VariableSeparator = '_'; UpperCase = $true } } |
+                Should -Throw '*API-KEY*API_KEY*' -ErrorId 'KvFormatUnfit*'
+        }
+
         It 'keep a separator that is valid in a name' {
             Set-Keys DB_HOST=a
             Get-Export kept.env @{ Separator = '_' } | Should -BeExactly DB_HOST=a

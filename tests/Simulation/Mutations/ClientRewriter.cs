@@ -36,6 +36,7 @@ internal sealed partial class ClientRewriter(ModuleDefinition module, List<Mutat
     [GeneratedRegex("""
         (Clients/Core/(\w+/\w+Rules(?<!CallRules)
         | Changes/(ComparedKeys|Difference|Intents|KeyChange|KeyRemoval|RemovalScan|SavedPlan)
+        | Changes/StoredSettings | Settings/(PrefixLayers|SettingName|SettingTree)
         | Tasks/(Occurrences|ScheduleNotes|StoredTask|TaskChanges|TaskRecord|TaskReport)
         | Secrets/SecretValues)
         | PSModule/Access/Access(Plan|Policy|Sync))\.cs

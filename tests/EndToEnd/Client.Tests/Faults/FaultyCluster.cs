@@ -20,6 +20,8 @@ public abstract class FaultyCluster(bool isEtcd, bool isCompany = false) : IAsyn
 
     internal string ConnectionString => _direct.ConnectionString;
 
+    internal Access Direct => _direct;
+
     private string SnapshotFile => Path.Combine(_cluster.Directory, "snapshot.db");
 
     public async ValueTask InitializeAsync()

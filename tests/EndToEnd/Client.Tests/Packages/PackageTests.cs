@@ -12,6 +12,7 @@ public sealed class PackageTests(PackageTests.Application application, FaultyClu
     [Fact]
     public async Task Three_instances_keep_one_leader_and_current_settings_through_a_rolling_restart()
     {
+        await cluster.RunAsync("put", "settings/Color", "first");
         using var http = new HttpClient();
         var urls = Ports.Free(3).Select(port => $"http://127.0.0.1:{port}").ToList();
         var instances = urls.ConvertAll(

@@ -3,8 +3,7 @@ using static Kv.ClientSimulation.Plans;
 
 namespace Kv.ClientSimulation;
 
-/// <summary>A file is written in the notation of <see cref="Plans"/>, with name! for a null, name[] for a
-/// list, and name? for a key that was not read. The folder is f/.</summary>
+/// <summary>A file is written in the notation of <see cref="Layers"/>. The folder is f/.</summary>
 public sealed class SyncRulesTests
 {
     private const string Record = "kv-tasks/t/record";
@@ -34,19 +33,35 @@ public sealed class SyncRulesTests
     [InlineData("f/l/0=1 f/l/1=1", "f/l[] f/l/0=1 f/l/1?", "", "| f/l/0 f/l/1")]
     [InlineData("f/l/0=1 f/l/1=1@7", "f/l[] f/l/0=1", "", "| f/l/0")]
     [InlineData("f/l/0=1 f/l/1=*1", "f/l[] f/l/0=1", "", "Invalid f/l/1")]
+    [InlineData("f/on/for/0=1", "f/on=false", "folder", "NeedsRemoval f/on")]
+    [InlineData("f/on/for/0=1", "f/on=false", "folder delete", "+f/on=false -f/on/for/0 | f/on/for/0")]
+    [InlineData("f/on=false", "f/on/for=1", "folder", "NeedsRemoval f/on")]
+    [InlineData("f/n/a=1", "f/n!", "folder", "NeedsRemoval f/n")]
+    [InlineData("f/l/note=1", "f/l[] f/l/0=1", "folder", "NeedsRemoval f/l/note")]
+    [InlineData("f/Db/Host=1", "f/Db__Host=2", "folder", "NeedsRemoval f/Db/Host")]
+    [InlineData("f/Db/Host=1", "f/db:host=2", "folder delete", "-f/Db/Host +f/db:host=2 | f/Db/Host")]
+    [InlineData("f/Db/Host=1", "f/db{} f/db/port=2", "folder", "+f/db/port=2 | f/Db/Host")]
+    [InlineData("f/A=1 f/a=1", "f/A=2 f/a=3", "folder", "~f/A=2 ~f/a=3 | f/A f/a")]
+    [InlineData("f/Db/Pw=*1", "f/Db:Pw=1", "folder delete", "Invalid f/Db/Pw")]
+    [InlineData("f/Db/Pw=*1", "f/Db=1", "folder delete", "Invalid f/Db")]
+    [InlineData("f/Db/Pw=*1", "f/db!", "folder delete", "Invalid f/Db/Pw")]
+    [InlineData("f/l/0/Pw=*1", "f/l[] f/l/0{} f/l/0/pw=1", "folder delete", "Invalid f/l/0/Pw")]
+    [InlineData("f/l/0/Pw=*1 f/l/1=*2", "f/l[] f/l/0{} f/l/0/u=1 f/l/1{}", "folder delete", "+f/l/0/u=1 |")]
+    [InlineData("f/E=1@7", "f/e=1", "folder delete", "Invalid f/E")]
+    [InlineData("f/w/host=1@7", "f/w=4", "folder", "+f/w=4 |")]
     public void A_sync_makes_its_file_true_and_leaves_other_kinds_of_keys_alone(
         string stored, string file, string options, string plan)
     {
-        var shape = new Shape(file);
-        var sync = new SyncIntent(shape.Values)
+        var files = Layers.FileOf(file);
+        var sync = new SyncIntent(Layers.RowsOf(files))
         {
             Folder = Words(options).Contains("folder") ? "f/".Bytes() : null,
             Deletes = Words(options).Contains("delete"),
             IncludesLeased = Words(options).Contains("leased"),
             TakesOverExpiring = Words(options).Contains("takeover"),
-            Shape = shape,
+            Files = files,
         };
-        var named = SyncRules.NamedBy(sync.Rows, shape, sync.Folder);
+        var named = SyncRules.NamedBy(sync.Rows, files, sync.Folder);
 
         var keys = Read(stored, SyncRules.FoldersOf(sync), named);
 
@@ -71,15 +86,15 @@ public sealed class SyncRulesTests
     public void An_import_writes_all_its_keys_and_removes_none(
         string stored, string file, string option, string plan)
     {
-        var shape = new Shape(file);
-        var import = new ImportIntent(shape.Values)
+        var files = Layers.FileOf(file);
+        var import = new ImportIntent(Layers.RowsOf(files))
         {
             KeepsExisting = option == "keep",
             TakesOverExpiring = option == "takeover",
-            Shape = shape,
+            Files = files,
         };
 
-        var keys = Read(stored, [], SyncRules.NamedBy(import.Rows, shape, folder: null));
+        var keys = Read(stored, [], SyncRules.NamedBy(import.Rows, files, folder: null));
 
         Assert.Equal(plan, Show(() => SyncRules.Decide(import, keys)));
     }
@@ -94,44 +109,46 @@ public sealed class SyncRulesTests
         Assert.Equal("~f/a=2 | f/a f/b", Show(() => SyncRules.Decide(sync, keys)));
     }
 
+    [Fact]
+    public void A_sync_without_a_file_does_not_hide_a_secret_with_another_spelling()
+    {
+        var sync = new SyncIntent(Rows("f/db/pw=2")) { Folder = "f/".Bytes(), Deletes = true };
+
+        var keys = Read("f/Db/Pw=*1", SyncRules.FoldersOf(sync), []);
+
+        Assert.Equal("Invalid f/Db/Pw", Show(() => SyncRules.Decide(sync, keys)));
+    }
+
     [Theory]
+    [InlineData("f/Pw=*1", "f/pw=2", "Invalid f/Pw")]
+    [InlineData("f/on/for=1", "f/on=false", "NeedsRemoval f/on")]
+    [InlineData("f/on=1 f/on/for=1", "f/on=false", "")]
+    public void An_import_of_absent_keys_adds_none_that_contradicts_a_stored_key(
+        string stored, string file, string plan)
+    {
+        var files = Layers.FileOf(file);
+        var import = new ImportIntent(Layers.RowsOf(files)) { KeepsExisting = true, Files = files };
+
+        var keys = Read(stored, [KeyRanges.OfPrefix("f/".Bytes())], []);
+
+        Assert.Equal(plan, Show(() => SyncRules.Decide(import, keys)));
+    }
+
+    [Theory]
+    [InlineData("f/a/b=1", "f/a=1", "gives 'f/a' one value, but the stored key 'f/a/b'")]
+    [InlineData("f/a=1", "f/a/b=1", "makes 'f/a' a section")]
+    [InlineData("f/A=1", "f/a=1", "'f/A' and the new key 'f/a' differ only in case")]
+    [InlineData("f/a/b=1", "f/a__b=1", "'f/a/b' and the new key 'f/a__b' are one setting")]
     [InlineData("f/l/1=1", "f/l[]", "is not in the file's list 'f/l'")]
     [InlineData("f/n=1", "f/n!", "sets 'f/n' to null")]
     public void A_refusal_says_which_statement_contradicts_a_stored_key(
         string stored, string file, string reason)
     {
-        var import = new ImportIntent([]) { Shape = new Shape(file) };
-        var keys = Read(stored, [], SyncRules.NamedBy([], import.Shape, folder: null));
+        var import = new ImportIntent([]) { Files = Layers.FileOf(file) };
+        var keys = Read(stored, [KeyRanges.OfPrefix("f/".Bytes())], []);
 
         var refusal = Assert.Throws<PlanRefusal>(() => SyncRules.Decide(import, keys));
 
         Assert.Contains(reason, refusal.Message, StringComparison.Ordinal);
-    }
-
-    private sealed class Shape(string file) : IFileShape
-    {
-        public List<KeyValue> Values { get; } =
-            Rows(string.Join(' ', Words(file).Where(word => word.Contains('=', StringComparison.Ordinal))));
-
-        public IEnumerable<RangeRequest> ReplacedRanges() =>
-        [
-            .. Marked("!").Select(key => new RangeRequest { Key = key.Bytes() }),
-            .. Marked("[]").Select(list => KeyRanges.OfPrefix($"{list}/".Bytes())),
-        ];
-
-        public bool Replaces(string key) => Marked("!").Contains(key) || ListOf(key) is not null;
-
-        public bool RulesOut(string key) =>
-            Replaces(key) && !IsSkipped(key) && !Values.Exists(row => row.Key.Text() == key);
-
-        public string? ListOf(string key) =>
-            Marked("[]").FirstOrDefault(list => key.StartsWith($"{list}/", StringComparison.Ordinal));
-
-        public bool IsSkipped(string key) => Marked("?").Contains(key);
-
-        private IEnumerable<string> Marked(string mark) =>
-            from word in Words(file)
-            where word.EndsWith(mark, StringComparison.Ordinal)
-            select word[..^mark.Length];
     }
 }

@@ -1,7 +1,7 @@
 using System.IO.Enumeration;
 using System.Text;
 
-namespace Kv.Ctl.Commands;
+namespace Kv.Ctl.Exec;
 
 /// <summary>Decides whether a key may set an environment variable.</summary>
 internal static class VariableRules
@@ -48,29 +48,21 @@ internal static class VariableRules
     /// <param name="allowed">The variables that may be set although they are not ordinary settings.</param>
     public static string? FindProblem(string name, string value, string[] allowed)
     {
-        if (!name.All(IsNameCharacter))
-        {
-            return "is not the name of a variable; use only letters, digits and the characters _ . - :";
-        }
-
         if (value.Contains('\0', StringComparison.Ordinal) || !KvText.IsText(value))
         {
-            return "has a value that is not text and cannot be a variable; move the key, or store Base64";
+            return "has a value that is not text and cannot be a variable; pass its folder to --files";
         }
 
         if (ExceededLimit(name, value) is { } limit)
         {
-            return $"is too long for a variable, which has at most {limit} on this system; move the key, "
-                + "and pass its value in a file";
+            return $"is too long for a variable, which has at most {limit} on this system; pass its "
+                + "folder to --files";
         }
 
         return PowerOf(name, value) is { } power && !allowed.Contains(name, StringComparer.OrdinalIgnoreCase)
             ? $"can decide {power}; if you trust all who can write it, add --allow {name}"
             : null;
     }
-
-    public static bool IsNameCharacter(char c) =>
-        char.IsAsciiLetterOrDigit(c) || c is '_' or '.' or '-' or ':';
 
     private static string? ExceededLimit(string name, string value)
     {
@@ -89,7 +81,7 @@ internal static class VariableRules
     {
         // An interactive shell expands ENV and runs that file, but applications keep a word such as
         // "production" there.
-        var namesScript = name == "ENV" && !value.All(IsNameCharacter);
+        var namesScript = name == "ENV" && !value.All(VariableNames.IsNameCharacter);
         if (namesScript || Array.Exists(CodePatterns, Matches))
         {
             return "which code runs";

@@ -1,0 +1,60 @@
+using System.Diagnostics.CodeAnalysis;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Options;
+
+namespace Kv.Client.Hosting;
+
+internal interface ILastValidOptions
+{
+    /// <summary>Creates the options from the current configuration, and returns the error if that
+    /// fails.</summary>
+    IEnumerable<string> FindProblems(IServiceProvider scope);
+}
+
+/// <summary>The last instance of some options that could be bound and validated.</summary>
+/// <param name="name">The name of the options; empty for the default.</param>
+internal sealed class LastValidOptions<
+    [DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicParameterlessConstructor)] TOptions>(
+    string name) : ILastValidOptions
+    where TOptions : class
+{
+    private volatile TOptions? _valid;
+
+    public string Name => name;
+
+    public IEnumerable<string> FindProblems(IServiceProvider scope)
+    {
+        try
+        {
+            _valid = scope.GetRequiredService<OptionsFactory<TOptions>>().Create(name);
+            return [];
+        }
+        catch (Exception problem) when (problem is not ObjectDisposedException)
+        {
+            // The application's own code configures and validates options, and can throw anything.
+            return [$"{typeof(TOptions).Name}: {problem.Message}"];
+        }
+    }
+
+    private TOptions Create(OptionsFactory<TOptions> factory)
+    {
+        try
+        {
+            return _valid = factory.Create(name);
+        }
+        catch (Exception) when (_valid is { } valid)
+        {
+            // The source of the settings reports the problem once, instead of each request.
+            return valid;
+        }
+    }
+
+    /// <summary>Replaces the factory behind IOptions, IOptionsSnapshot and IOptionsMonitor.</summary>
+    internal sealed class Factory(
+        OptionsFactory<TOptions> standard, IEnumerable<LastValidOptions<TOptions>> kept)
+        : IOptionsFactory<TOptions>
+    {
+        public TOptions Create(string name) =>
+            kept.FirstOrDefault(one => one.Name == name)?.Create(standard) ?? standard.Create(name);
+    }
+}
