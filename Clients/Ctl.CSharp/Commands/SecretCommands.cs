@@ -2,6 +2,7 @@ using Kv.Common.Options;
 using Kv.Common.Protos;
 using Kv.Ctl.CommandLine;
 using Kv.Ctl.Output;
+using NewSecret = Kv.Client.Core.Messages.NewSecret;
 
 namespace Kv.Ctl.Commands;
 
@@ -32,18 +33,21 @@ internal sealed class SecretPutCommand : SecretCommand
     private readonly Flag<string> _rotateBy =
         Flag.NonEmptyText("rotate-by", "When to rotate the secret: a date, or days such as 90d.");
 
+    private readonly Flag<string> _files = Flag.Repeated(
+        "file", "A key and its file, as KEY=PATH. Repeat it to store several secrets in one revision.");
+
     public SecretPutCommand()
-        : base("put", "Stores a secret from standard input or a prompt.", "[options] <key>") =>
-        Add(_bytes, _lease, _comment, _rotateBy);
+        : base("put", "Stores a secret from standard input, a prompt or a file.", "[options] [key]") =>
+        Add(_bytes, _lease, _comment, _rotateBy, _files);
 
     public override IReadOnlyList<OutputFormat> Missing => [OutputFormat.Table];
 
     public override string Details => """
         A single line of text is stored without its line break. Several lines are stored unchanged, and so
-        is input that is not text: kvctl secret put KEY < FILE.
+        is input that is not text: kvctl secret put KEY < FILE. The same holds for --file.
         """;
 
-    public override bool ReadsInput(Invocation run) => true;
+    public override bool ReadsInput(Invocation run) => !_files.IsGiven(run.Parsed);
 
     public override async Task RunAsync(Invocation run)
     {
@@ -53,12 +57,39 @@ internal sealed class SecretPutCommand : SecretCommand
             + "input, or type it at the prompt");
         var lease = PutCommand.ParseLease(run.Get(_lease));
         var rotateBy = run.Get(_rotateBy) is { Length: > 0 } date ? ParseDate(date) : 0;
-        var secret = SecretInput.Read(KeyOf(run), run.Get(_bytes));
-        secret.RotateBy = rotateBy;
+        var secrets = ReadSecrets(run);
+        Array.ForEach(secrets, secret => secret.RotateBy = rotateBy);
         using var connection = await run.ConnectAsync();
-        var references = await SecretsOf(connection).StoreAsync([secret]);
-        var put = new PutRequest { Key = secret.Key.ToWire(), Value = references[0].ToWire(), Lease = lease };
-        run.Print(KeyReplies.Of(await connection.WriteAsync(Rpc.Put, put, comment: run.Get(_comment))));
+        var references = await SecretsOf(connection).StoreAsync(secrets);
+        var puts = secrets.Zip(references, (secret, reference) =>
+            new PutRequest { Key = secret.Key.ToWire(), Value = reference.ToWire(), Lease = lease });
+        var comment = run.Get(_comment);
+        if (secrets.Length == 1)
+        {
+            run.Print(KeyReplies.Of(await connection.WriteAsync(Rpc.Put, puts.Single(), comment: comment)));
+            return;
+        }
+
+        var together =
+            new TxnRequest { Success = { puts.Select(put => new RequestOp { RequestPut = put }) } };
+        var response = await connection.WriteAsync(Rpc.Txn, together, comment: comment);
+        run.Print(KeyReplies.Of(new PutResponse { Header = response.Header }));
+    }
+
+    private NewSecret[] ReadSecrets(Invocation run)
+    {
+        if (!_files.IsGiven(run.Parsed))
+        {
+            return [SecretInput.Read(KeyOf(run), run.Get(_bytes))];
+        }
+
+        Invocation.Require(run.Words.Length == 0, "with --file, write each key before its path, as KEY=PATH");
+        var secrets = Array.ConvertAll(
+            _files.GetAll(run.Parsed), pair => SecretInput.ReadFile(pair, run.Get(_bytes)));
+        var twice =
+            secrets.GroupBy(secret => KvText.Decode(secret.Key)).FirstOrDefault(same => same.Count() > 1);
+        Invocation.Require(twice is null, KeyText.Printable($"--file names the key {twice?.Key} twice"));
+        return secrets;
     }
 
     /// <summary>Returns milliseconds since 1970.</summary>

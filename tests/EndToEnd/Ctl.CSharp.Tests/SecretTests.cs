@@ -39,9 +39,34 @@ public sealed class SecretTests(TwoStores servers)
         Assert.Equal("1\n", await _ctl.RunAsync("secret", "clear", "vault/", "--prefix"));
     }
 
+    [Fact]
+    public async Task Several_files_become_secrets_in_one_revision()
+    {
+        var folder = Directory.CreateTempSubdirectory("kv-secrets-");
+        var (key, certificate) = (Path.Join(folder.FullName, "a=key"), Path.Join(folder.FullName, "cert"));
+        await File.WriteAllTextAsync(key, "first\nsecond\n");
+        await File.WriteAllTextAsync(certificate, "line\n");
+        string[] put = [$"--endpoints={servers.KvUrl}", "secret", "put", $"--file=pair/key={key}"];
+
+        var twice = await KvCtl.TryAsync([.. put, $"--file=pair/key={certificate}"]);
+        var stored = await KvCtl.TryAsync([.. put, $"--file=pair/cert={certificate}"]);
+
+        folder.Delete(recursive: true);
+        Assert.Contains("names the key pair/key twice", twice.Error, StringComparison.Ordinal);
+        Assert.Equal(new(0, "OK\n", ""), stored);
+        Assert.Equal("first\nsecond\n", await _ctl.RunAsync("secret", "get", "pair/key"));
+        Assert.Equal("line", await _ctl.RunAsync("secret", "get", "pair/cert"));
+        var fields = (await _ctl.RunAsync("get", "pair/", "--prefix", "-w", "fields")).Split('\n');
+        Assert.Single(
+            fields.Where(line => line.Contains("ModRevision", StringComparison.Ordinal)).Distinct());
+    }
+
     [Theory]
     [InlineData("put wrong/a marked", "marked", "takes only a key")]
     [InlineData("put wrong/a", "\n", "the secret is empty")]
+    [InlineData("put --file=wrong/a", "marked", "takes a key and a path")]
+    [InlineData("put --file=wrong/a=missing-file", "marked", "cannot read the file for wrong/a")]
+    [InlineData("put wrong/a --file=wrong/b=missing-file", "marked", "write each key before its path")]
     [InlineData("get wrong/a", "", "does not exist")]
     [InlineData("put wrong/a --rotate-by=soon", "marked", "2027-04-01 or 90d")]
     [InlineData("list wrong/a", "", "there is no secret")]

@@ -101,6 +101,7 @@ internal static class CommandTable
 
         new KvctlRow("put $app/a new", Put),
         new KvctlRow("secret put $app/d", PutSecret) { Input = "new\n" },
+        new KvctlRow("secret put --file=$app/d=$newFile", PutSecret),
         new KvctlRow("del $app/a", Remove),
         new KvctlRow("del $app/ --prefix", RemoveFolder),
         new KvctlRow("del $app/ $app0 --range", RemoveFolder),

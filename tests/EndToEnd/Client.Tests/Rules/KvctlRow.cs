@@ -12,6 +12,8 @@ internal sealed record KvctlRow(string Text, Effect Effect) : Row("kvctl", Text,
     public override async Task<Reply> RunAsync(RuleCluster cluster, Scene scene, Trial trial)
     {
         var relay = cluster.RelayOf(Surface);
+        var newFile = Path.Join(cluster.Directory, "new.txt");
+        await File.WriteAllTextAsync(newFile, "new");
         var words = Text.Split(' ').Select(Expand).ToList();
         if (trial.HasComment)
         {
@@ -34,6 +36,7 @@ internal sealed record KvctlRow(string Text, Effect Effect) : Row("kvctl", Text,
             .Replace("$app", scene.App)
             .Replace("$lease", $"{scene.Lease.Id:x}")
             .Replace("$freeLock", scene.FreeLock)
+            .Replace("$newFile", newFile)
             .Replace("$newTask", scene.NewTask)
             .Replace("$suspendedTask", scene.SuspendedTask)
             .Replace("$finishedTask", scene.FinishedTask)
