@@ -71,6 +71,20 @@ internal sealed class AppliedSettings(SettingsSource source, SettingsCache? cach
         }
     }
 
+    /// <summary>Returns the settings in the cache, or null if there are none.</summary>
+    public IDictionary<string, string?>? ReadCache()
+    {
+        try
+        {
+            return cache is null ? null : source.Layout.Read(cache.Load().Settings, _ => { });
+        }
+        catch (CacheException problem)
+        {
+            Logger.CacheFailed(Name, problem.Message);
+            return null;
+        }
+    }
+
     /// <summary>Keeps the settings in use, because the newest keys are not settings.</summary>
     public void Refuse(InvalidDataException problem)
     {

@@ -32,10 +32,19 @@ public static class KvHostingExtensions
         builder.Services.TryAddSingleton(services => services.GetRequiredKeyedService<KvClient>(connectionName));
         var client = new ClientRegistration(builder.Services, connectionName);
         client.Add();
-        builder.Services.AddHealthChecks().Add(new HealthCheckRegistration(
-            connectionName, services => new ClusterHealthCheck(client.Resolve(services)),
-            HealthStatus.Degraded, Tags));
+        var ping = new ClusterPing();
+        builder.Services.AddHealthChecks()
+            .Add(new HealthCheckRegistration(connectionName, CreateCheck, HealthStatus.Degraded, Tags));
         return builder;
+
+        IHealthCheck CreateCheck(IServiceProvider services)
+        {
+            // An application with optional settings is meant to run without a connection string.
+            var sources = services.GetKeyedServices<SettingsSource>(connectionName);
+            return configure is null && sources.FirstOrDefault(source => source.IsSkipped) is { } skipped
+                ? skipped
+                : new ClusterHealthCheck(client.Resolve(services), ping);
+        }
     }
 
     /// <summary>Loads the keys with a prefix as settings, and reloads them when they change. With the prefix app/, the key
@@ -133,6 +142,7 @@ public static class KvHostingExtensions
             StartupTimeout = startupTimeout,
         };
         configuration.Add(source);
+        builder.Services.AddKeyedSingleton(connectionName, source);
         // WebApplicationFactory adds its sources while the host is built. The host then reads its options,
         // before the application can use any service.
         builder.Services.Configure<HostOptions>(_ =>

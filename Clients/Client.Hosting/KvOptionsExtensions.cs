@@ -10,7 +10,8 @@ public static class KvOptionsExtensions
 {
     /// <summary>Keeps the last valid options while the settings cannot be bound or fail their validation. The
     /// health check of the settings is then degraded, the log names the revision, and the revision is not
-    /// cached. At the start there are no valid options yet, so invalid settings stop the host.</summary>
+    /// cached. If the settings are invalid at the start, the options come from the cache. Without a cache,
+    /// such settings stop the host.</summary>
     public static OptionsBuilder<TOptions> KeepLastValid<
         [DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicParameterlessConstructor)] TOptions>(
         this OptionsBuilder<TOptions> builder)

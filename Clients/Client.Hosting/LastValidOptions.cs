@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
 
@@ -36,25 +37,48 @@ internal sealed class LastValidOptions<
         }
     }
 
-    private TOptions Create(OptionsFactory<TOptions> factory)
+    private TOptions Create(OptionsFactory<TOptions> factory, IConfiguration? configuration)
     {
         try
         {
             return _valid = factory.Create(name);
         }
-        catch (Exception) when (_valid is { } valid)
+        catch (Exception)
         {
             // The source of the settings reports the problem once, instead of each request.
-            return valid;
+            if ((_valid ??= TryCreateFromCache(factory, configuration)) is { } valid)
+            {
+                return valid;
+            }
+
+            throw;
+        }
+    }
+
+    /// <summary>An instance that starts during an invalid deployment gets the options that it had
+    /// before.</summary>
+    private TOptions? TryCreateFromCache(OptionsFactory<TOptions> factory, IConfiguration? configuration)
+    {
+        var create = SettingsProvider.AllOf(configuration).Aggregate(
+            () => factory.Create(name), (inner, provider) => () => provider.WithCachedSettings(inner));
+        try
+        {
+            return create();
+        }
+        catch (Exception)
+        {
+            // The caller throws the error for the current settings.
+            return null;
         }
     }
 
     /// <summary>Replaces the factory behind IOptions, IOptionsSnapshot and IOptionsMonitor.</summary>
     internal sealed class Factory(
-        OptionsFactory<TOptions> standard, IEnumerable<LastValidOptions<TOptions>> kept)
-        : IOptionsFactory<TOptions>
+        OptionsFactory<TOptions> standard, IEnumerable<LastValidOptions<TOptions>> kept,
+        IConfiguration? configuration = null) : IOptionsFactory<TOptions>
     {
         public TOptions Create(string name) =>
-            kept.FirstOrDefault(one => one.Name == name)?.Create(standard) ?? standard.Create(name);
+            kept.FirstOrDefault(one => one.Name == name)?.Create(standard, configuration)
+            ?? standard.Create(name);
     }
 }

@@ -15,6 +15,29 @@ internal sealed class SettingsProvider(SettingsSource source, SettingsLoader? fi
     /// <summary>Null until the source has a connection.</summary>
     public SettingsLoader? Loader => _loader;
 
+    public static IEnumerable<SettingsProvider> AllOf(IConfiguration? configuration) =>
+        (configuration as IConfigurationRoot)?.Providers.OfType<SettingsProvider>() ?? [];
+
+    /// <summary>Shows the cached settings, if there are any, while a function runs. No listener is told, so
+    /// this is only for the start of a host.</summary>
+    public T WithCachedSettings<T>(Func<T> run)
+    {
+        var cached = _loader?.Applied.ReadCache();
+        lock (_gate)
+        {
+            var current = Data;
+            try
+            {
+                Data = cached ?? current;
+                return run();
+            }
+            finally
+            {
+                Data = current;
+            }
+        }
+    }
+
     public override void Load()
     {
         if (_loader is { } loader)

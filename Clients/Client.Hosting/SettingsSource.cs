@@ -17,6 +17,9 @@ internal sealed class SettingsSource(KvClientOptions? options, SettingsLayout la
 
     public ILogger Logger => logger;
 
+    /// <summary>In a built host, this means optional settings without a connection string.</summary>
+    public bool IsSkipped => _options is null;
+
     /// <summary>Null for the default.</summary>
     public TimeSpan? StartupTimeout { get; init; }
 

@@ -16,8 +16,7 @@ internal sealed class SettingsValidation(
 
     public Task StartAsync(CancellationToken cancellationToken)
     {
-        var providers = (configuration as IConfigurationRoot)?.Providers ?? [];
-        foreach (var provider in providers.OfType<SettingsProvider>())
+        foreach (var provider in SettingsProvider.AllOf(configuration))
         {
             provider.Source.Validate = FindProblem;
             provider.Loader?.Applied.Review();

@@ -86,6 +86,14 @@ internal sealed class ExecRun(
                 return changed;
             }
 
+            if (!signals.HasHandler(signal))
+            {
+                Console.Error.WriteLine(
+                    $"Warning: {program[0]} has no handler for the signal of --signal, so it needs a restart. "
+                    + "If it is a wrapper, run the server itself, or let the wrapper start it with exec.");
+                return changed;
+            }
+
             _directories.ForEach(directory => directory.Publish());
             signals.Send(signal);
             Console.Error.WriteLine($"Signaling {program[0]} to read revision {changed.Settings.Revision}");

@@ -37,7 +37,16 @@ internal sealed partial class FileDirectory : IDisposable
             throw new IOException($"{At(ListName)} is a link");
         }
 
-        _list = new(At(ListName), FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None, bufferSize: 0);
+        try
+        {
+            _list = new(
+                At(ListName), FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None, bufferSize: 0);
+        }
+        catch (IOException problem) when (File.Exists(At(ListName)))
+        {
+            throw new IOException($"another kvctl uses {path}; give each program its own directory", problem);
+        }
+
         using var reader = new StreamReader(_list, leaveOpen: true);
         _names = [.. reader.ReadToEnd().Split('\n').Where(name => IsPlainPath(name) && !name.Contains('/'))];
     }

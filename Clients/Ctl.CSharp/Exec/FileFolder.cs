@@ -28,6 +28,19 @@ internal sealed record FileFolder(string Folder, string Directory)
     {
         var files = settings.Where(setting => Contains(setting) && setting.Name != Folder)
             .ToDictionary(NameOf, setting => setting.Value);
+        foreach (var name in files.Keys)
+        {
+            for (var end = name.IndexOf('/'); end >= 0; end = name.IndexOf('/', end + 1))
+            {
+                if (files.ContainsKey(name[..end]))
+                {
+                    throw new InvalidDataException(
+                        $"the key {Folder}{name[..end]} cannot be a file, because the key {Folder}{name} needs "
+                        + "a directory with that name; rename one of them");
+                }
+            }
+        }
+
         return files.Count > 0
             ? files
             : throw new InvalidDataException(

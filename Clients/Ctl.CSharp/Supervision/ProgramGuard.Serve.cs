@@ -17,8 +17,8 @@ internal static partial class ProgramGuard
 
     /// <summary>The entry point of the guard's process.</summary>
     /// <param name="orders">The descriptor of the pipe from kvctl.</param>
-    /// <param name="report">The descriptor of the pipe to kvctl. It gets one line, which is empty if the
-    /// program has started.</param>
+    /// <param name="report">The descriptor of the pipe to kvctl. It gets a line with the reason why the
+    /// program cannot start, or else an empty line and a line with the program's id.</param>
     public static async Task<int> ServeAsync(
         string orders, string report, string graceTicks, string[] program)
     {
@@ -97,7 +97,7 @@ internal static partial class ProgramGuard
             start.KillOnParentExit = true;
             // A SIGTERM for all processes cannot reach a program that does not exist yet.
             var process = s_isTerminated ? null : Subprocess.Start(start, program[0]);
-            Report(report, "");
+            Report(report, $"\n{process?.Id}");
             return process;
         }
         catch (CtlException problem)
@@ -107,12 +107,12 @@ internal static partial class ProgramGuard
         }
     }
 
-    private static void Report(string descriptor, string line)
+    private static void Report(string descriptor, string lines)
     {
         try
         {
             using var pipe = new AnonymousPipeClientStream(PipeDirection.Out, descriptor);
-            pipe.Write(Encoding.UTF8.GetBytes($"{line}\n"));
+            pipe.Write(Encoding.UTF8.GetBytes($"{lines}\n"));
         }
         catch (IOException)
         {
@@ -130,10 +130,6 @@ internal static partial class ProgramGuard
             if ((Order)order == Order.Stop)
             {
                 stopped.TrySetResult();
-            }
-            else if ((Order)order == Order.Reload)
-            {
-                _ = signals.ReloadAsync(pipe.ReadByte());
             }
             else if ((Order)order == Order.PassOn)
             {

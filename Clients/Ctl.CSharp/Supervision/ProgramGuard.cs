@@ -22,9 +22,6 @@ internal static partial class ProgramGuard
         TerminateOtherGroups,
         Stop,
 
-        /// <summary>The next byte is the signal that makes the program read its files again.</summary>
-        Reload,
-
         /// <summary>The next byte is a signal that kvctl has received, perhaps with its group.</summary>
         PassOn,
     }
@@ -67,18 +64,23 @@ internal static partial class ProgramGuard
         start.StandardOutputHandle = program.Output;
         using var guard = Supervisor.Starting(() => Subprocess.Start(start, command[0]));
         reportEnd.Dispose();
-        program.Signals?.Target = (signal, isReceived) =>
+        program.Signals?.Target = signal =>
         {
             // The relay passes SIGTERM on, to all processes of the program.
             if (signal != ProgramSignals.Terminate)
             {
-                Send(orders, isReceived ? Order.PassOn : Order.Reload, (byte)signal);
+                Send(orders, Order.PassOn, (byte)signal);
             }
         };
         using var stopping = stop.Register(() => Send(orders, Order.Stop));
         using var closing = lost.Register(orders.Dispose);
         using var reader = new StreamReader(report);
         var obstacle = await reader.ReadLineAsync(CancellationToken.None);
+        if (int.TryParse(await reader.ReadLineAsync(CancellationToken.None), out var id))
+        {
+            program.Signals?.OnProcess(id);
+        }
+
         var status = await guard.WaitForExitStatusAsync(CancellationToken.None);
         return string.IsNullOrEmpty(obstacle) ? status : throw new TaskNotStartedException(obstacle);
     }

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Runtime.InteropServices;
 
 namespace Kv.Ctl.Supervision;
@@ -13,6 +14,7 @@ internal sealed partial class ProgramSignals : IDisposable
     private readonly PosixSignalRegistration[] _registrations;
     private volatile int _ending;
     private volatile bool _isRunning;
+    private volatile int _program;
 
     public ProgramSignals() => _registrations = OperatingSystem.IsWindows()
         ? [Register(PosixSignal.SIGINT, Interrupt), Register(PosixSignal.SIGQUIT, Quit)]
@@ -29,9 +31,8 @@ internal sealed partial class ProgramSignals : IDisposable
         ["WINCH"] = 28,
     };
 
-    /// <summary>Sends a signal to the running program. The second argument is true if kvctl has received the
-    /// signal, so that the program may have it too.</summary>
-    public Action<int, bool>? Target { get; set; }
+    /// <summary>Passes a signal that kvctl has received on to the running program.</summary>
+    public Action<int>? Target { get; set; }
 
     /// <summary>The signal after which no program must start; null if none has arrived.</summary>
     public int? EndingSignal => _ending == 0 ? null : _ending;
@@ -39,7 +40,31 @@ internal sealed partial class ProgramSignals : IDisposable
     [LibraryImport("libc", EntryPoint = "kill")]
     public static partial int Kill(int id, int signal);
 
-    public void Send(int signal) => Target?.Invoke(signal, false);
+    /// <summary>Call this when the id of the program's process is known.</summary>
+    public void OnProcess(int id) => _program = id;
+
+    /// <summary>Returns false if the signal would end the program, or would be ignored. That is so for most
+    /// wrapper scripts, and for a program that is still starting. Only Linux can tell.</summary>
+    public bool HasHandler(int signal)
+    {
+        try
+        {
+            // A program that blocks a signal waits for it.
+            return _program != 0 && (!OperatingSystem.IsLinux() || File.ReadLines($"/proc/{_program}/status")
+                .Select(line => line.Split(':'))
+                .Where(field => field is ["SigCgt" or "SigBlk", _])
+                .Select(field => ulong.Parse(field[1], NumberStyles.HexNumber, CultureInfo.InvariantCulture))
+                .Any(mask => (mask & (1UL << (signal - 1))) != 0));
+        }
+        catch (Exception problem) when (problem is IOException or UnauthorizedAccessException)
+        {
+            // The process has ended, or is hidden.
+            return false;
+        }
+    }
+
+    /// <summary>Call this only if the program has a handler.</summary>
+    public void Send(int signal) => _ = Kill(_program, signal);
 
     /// <summary>Call this after each start of the program.</summary>
     /// <param name="stop">Called if a signal that ends kvctl has arrived too early for the program.</param>
@@ -54,7 +79,7 @@ internal sealed partial class ProgramSignals : IDisposable
 
     /// <summary>Call this before the program is stopped for a restart. Until the next start, Ctrl+C ends
     /// kvctl.</summary>
-    public void OnStop() => _isRunning = false;
+    public void OnStop() => (_isRunning, _program) = (false, 0);
 
     public void Dispose() => Array.ForEach(_registrations, registration => registration.Dispose());
 
@@ -67,6 +92,6 @@ internal sealed partial class ProgramSignals : IDisposable
                 _ending = number;
             }
 
-            Target?.Invoke(number, true);
+            Target?.Invoke(number);
         });
 }

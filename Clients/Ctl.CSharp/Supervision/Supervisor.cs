@@ -57,7 +57,8 @@ internal static class Supervisor
 
         using var process =
             Starting(() => Subprocess.Start(program.Words, program.Variables, hasInput: true));
-        program.Signals?.Target = (signal, isReceived) => _ = ProgramSignals.Kill(process.Id, signal);
+        program.Signals?.OnProcess(process.Id);
+        program.Signals?.Target = signal => _ = ProgramSignals.Kill(process.Id, signal);
         try
         {
             return await Subprocess.WaitAsync(process, end.Token);

@@ -65,8 +65,10 @@ public sealed class BlockingKeyTests(SharedServer server)
         builder.AddKvClient("kv").Services.AddKvLeaderService<Idle>("ledger");
         using var host = builder.Build();
         await host.StartAsync();
-        await Eventually.Holds(async () => (await HealthAsync()).Status == HealthStatus.Degraded, "degraded");
-        Assert.Contains("the key 'ledger/2027-01-03'", (await HealthAsync()).Description);
+        await Eventually.Holds(
+            async () => await HealthAsync() is { Status: HealthStatus.Degraded, Description: { } text }
+                && text.Contains("the key 'ledger/2027-01-03'", StringComparison.Ordinal),
+            "the check is degraded, and names the key");
 
         await _kv.DeleteAsync("ledger/2027-01-03");
         await Eventually.Holds(async () => (await HealthAsync()).Status == HealthStatus.Healthy, "healthy");

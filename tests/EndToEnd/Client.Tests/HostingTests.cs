@@ -148,7 +148,7 @@ public sealed class HostingTests(SharedServer server)
 
         using var host = builder.Build();
         var report = await host.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync();
-        Assert.Equal(HealthStatus.Healthy, report.Status);
+        Assert.Equal(HealthStatus.Healthy, report.Entries["kv"].Status);
         Assert.Single(substitute.ReceivedCalls());
     }
 
@@ -169,7 +169,36 @@ public sealed class HostingTests(SharedServer server)
 
         using var host = builder.Build();
 
+        await Eventually.Holds(async () => (await CheckAsync(host)).Exception is not null, "the ping fails");
         Assert.Equal(status, (await CheckAsync(host)).Status);
+    }
+
+    [Fact]
+    public async Task The_health_check_responds_before_its_ping_has_ended()
+    {
+        var (first, second) = (new TaskCompletionSource(), new TaskCompletionSource());
+        var substitute = Substitute.For<IKvClient>();
+        substitute.PingAsync(Arg.Any<CancellationToken>()).Returns(first.Task, second.Task);
+        var builder = CreateBuilder("");
+        builder.AddKvClient("kv").Services.AddSingleton(substitute);
+        using var host = builder.Build();
+
+        var waiting = await CheckAsync(host).WaitAsync(Eventually.TimeLimit);
+        first.SetException(new KvUnavailableException("no majority"));
+
+        Assert.Equal(HealthStatus.Degraded, waiting.Status);
+        await Eventually.Holds(
+            async () => (await CheckAsync(host)).Description == "no majority", "the result is reported");
+    }
+
+    [Fact]
+    public async Task An_application_with_optional_settings_is_healthy_without_a_connection_string()
+    {
+        var builder = CreateBuilder("");
+        builder.AddKvClient("kv").AddKvConfiguration("kv", "laptop/", optional: true);
+        using var host = builder.Build();
+
+        Assert.Equal(HealthStatus.Healthy, (await CheckAsync(host)).Status);
     }
 
     [Fact]

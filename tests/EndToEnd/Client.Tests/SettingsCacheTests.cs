@@ -138,17 +138,28 @@ public sealed class SettingsCacheTests(SharedServer server) : IAsyncLifetime
         using var request = host.Services.CreateScope();
         var snapshot = request.ServiceProvider.GetRequiredService<IOptionsSnapshot<DbOptions>>();
         Assert.Equal((10, 10), (OptionsOf(host).PoolSize, snapshot.Value.PoolSize));
-        await Assert.ThrowsAsync<InvalidDataException>(() => StartAsync());
-        _relay.IsDown = true;
-        using (var restarted = await StartAsync())
+        foreach (var isDown in new[] { false, true })
         {
-            Assert.Equal(10, OptionsOf(restarted).PoolSize);
+            _relay.IsDown = isDown;
+            using var restarted = await StartAsync();
+            var status = (await HostingTests.CheckAsync(restarted)).Status;
+            Assert.Equal((10, HealthStatus.Degraded), (OptionsOf(restarted).PoolSize, status));
         }
 
         _relay.IsDown = false;
         await _kv.PutAsync("cache/Db/PoolSize", "20");
         await WhenAsync(host, HealthStatus.Healthy);
         Assert.Equal(20, OptionsOf(host).PoolSize);
+    }
+
+    [Fact]
+    public async Task Invalid_settings_stop_a_start_without_a_cache()
+    {
+        await _kv.PutAsync("cache/Db/PoolSize", "5000");
+
+        var problem = await Assert.ThrowsAsync<InvalidDataException>(() => StartAsync());
+
+        Assert.Contains("PoolSize", problem.ToString());
     }
 
     [Fact]

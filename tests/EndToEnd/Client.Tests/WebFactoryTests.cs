@@ -38,7 +38,7 @@ public sealed class WebFactoryTests(SharedServer server)
             .ConfigureAppConfiguration(sources => Add(sources, server.ConnectionString)));
         using var http = factory.CreateClient();
         Assert.Equal("blue blue", await http.GetStringAsync("/"));
-        Assert.Equal("Healthy", await http.GetStringAsync("/health"));
+        await Eventually.Holds(async () => await http.GetStringAsync("/health") == "Healthy", "healthy");
     }
 
     [Fact]

@@ -40,15 +40,19 @@ public sealed class ExecFilesTests(TwoStores servers) : IDisposable
     [Trait("Needs", "linux")]
     [InlineData("f1/tls/../../out", "--prefix=f1 --files=tls/=RUN", "cannot be a file in")]
     [InlineData("f2/tls/a", "--prefix=f2 --files=f2/tls/=RUN", "must be relative to --prefix")]
+    [InlineData("f8/t f8/t/x", "--prefix=f8 --files=/=RUN", "because the key t/x needs a directory")]
     [InlineData("f3/tls/a", "--prefix=f3 --files=RUN", "such as tls/=/run/web")]
     [InlineData("f4/a", "--prefix=f4 --mode=0640", "--mode needs --files")]
     [InlineData("f5/a", "--prefix=f5 --files=/=RUN --mode=4755", "octal permissions")]
     [InlineData("f6/a", "--prefix=f6 --files=/=RUN --signal=HUP", "--signal needs --watch")]
     [InlineData("f7/a", "--prefix=f7 --files=/=RUN --watch --signal=KILL", "one of HUP")]
     public async Task The_program_does_not_start_with_a_wrong_name_or_flag(
-        string key, string flags, string why)
+        string keys, string flags, string why)
     {
-        await _ctl.RunAsync("put", key, "1");
+        foreach (var key in keys.Split(' '))
+        {
+            await _ctl.RunAsync("put", key, "1");
+        }
 
         var result = await ExecAsync(flags.Replace("RUN", Run, StringComparison.Ordinal), "echo", "started");
 
@@ -85,7 +89,8 @@ public sealed class ExecFilesTests(TwoStores servers) : IDisposable
 
             Assert.Equal(".new=2 cert=2 key=2 mine=mine", Content());
             Assert.Throws<IOException>(() => directory.Stage(Files("mine=3")));
-            Assert.Throws<IOException>(() => new FileDirectory(_root, Private));
+            var second = Assert.Throws<IOException>(() => new FileDirectory(_root, Private));
+            Assert.Contains("another kvctl uses", second.Message, StringComparison.Ordinal);
         }
 
         Assert.Equal(["mine"], Directory.GetFileSystemEntries(_root).Select(Path.GetFileName));

@@ -69,18 +69,17 @@ public sealed class ExecWatchTests(TwoStores servers) : IDisposable
     }
 
     [Fact]
-    public async Task A_rotation_does_not_end_a_program_that_has_no_handler_yet()
+    public async Task A_program_without_a_handler_for_the_signal_is_restarted()
     {
         await PutAsync("slow/Slow 1", "slow/tls/key k1");
         Start(KvCtl.Words, "--prefix=slow", $"--files=tls/={_root}/run", "--watch", "--signal=HUP");
         await ExpectAsync("starting");
 
         await PutAsync("slow/tls/key k2");
-        await WhenReportedAsync("Signaling");
-        await _kvctl.StandardInput.WriteLineAsync();
 
-        string[] lines = [await EtcdCtl.LineAsync(_kvctl), await EtcdCtl.LineAsync(_kvctl)];
-        Assert.Equal(["HUP k2", "start "], lines.Order(StringComparer.Ordinal));
+        await WhenReportedAsync("has no handler for the signal");
+        await ExpectAsync("starting");
+        Assert.Equal("k2", await File.ReadAllTextAsync($"{_root}/run/key"));
     }
 
     [Fact]

@@ -93,7 +93,7 @@ Describe '<_>' -Tag Extended -ForEach 'Sync-KvKey', 'Import-KvKey' {
         Set-Content base.json $base
         Set-Content later.json $later
         { & $command base.json, later.json -Prefix app/ } |
-            Should -Throw '*later.json and *base.json are one setting for .NET*' -ErrorId 'KvExportInvalid*'
+            Should -Throw '*later.json and *base.json are *setting* for .NET*' -ErrorId 'KvExportInvalid*'
         Get-Text | Should -BeNullOrEmpty
     }
 

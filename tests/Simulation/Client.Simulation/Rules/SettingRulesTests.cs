@@ -29,7 +29,7 @@ public sealed class SettingRulesTests
     [InlineData("Db{}", "db{}", "'db' in two and 'Db' in one differ only in case")]
     [InlineData("A=1 a=1", "A=2", "'A' in two and 'a' in one differ only in case")]
     [InlineData("on__for=1", "on=false", "'on' in two and 'on__for' in one")]
-    [InlineData("on=false", "on__for=1", "'on__for' in two and 'on' in one")]
+    [InlineData("on=false", "on__for=1", "'on__for' in two and 'on' in one are a setting and a part of it")]
     [InlineData("l__1=1", "l[] l/0=2", "'l' in two and 'l__1' in one")]
     [InlineData("l[] l/0=1", "l__k=2", "'l__k' in two and 'l' in one")]
     public void Two_spellings_of_a_setting_are_an_error_that_names_both(
