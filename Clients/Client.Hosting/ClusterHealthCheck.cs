@@ -7,7 +7,7 @@ internal sealed class ClusterHealthCheck(IKvClient client, ClusterPing ping) : I
 {
     private const int BlockersMax = 10;
 
-    /// <summary>A probe of Kubernetes fails after one second, but a client waits ten for a majority.</summary>
+    /// <summary>A probe of Kubernetes fails after one second, but a client waits for ten.</summary>
     private static readonly TimeSpan Limit = TimeSpan.FromMilliseconds(500);
 
     public async Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default)

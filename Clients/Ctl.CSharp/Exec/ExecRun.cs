@@ -89,7 +89,7 @@ internal sealed class ExecRun(
             if (!signals.HasHandler(signal))
             {
                 Console.Error.WriteLine(
-                    $"Warning: {program[0]} has no handler for the signal of --signal, so it needs a restart. "
+                    $"Warning: {program[0]} has no handler for the signal of --signal, and must restart. "
                     + "If it is a wrapper, run the server itself, or let the wrapper start it with exec.");
                 return changed;
             }

@@ -35,8 +35,8 @@ internal sealed record FileFolder(string Folder, string Directory)
                 if (files.ContainsKey(name[..end]))
                 {
                     throw new InvalidDataException(
-                        $"the key {Folder}{name[..end]} cannot be a file, because the key {Folder}{name} needs "
-                        + "a directory with that name; rename one of them");
+                        $"the key {Folder}{name[..end]} cannot be a file, because the key {Folder}{name} "
+                        + "needs a directory with that name; rename one of them");
                 }
             }
         }

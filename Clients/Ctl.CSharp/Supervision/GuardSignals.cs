@@ -24,7 +24,8 @@ internal sealed class GuardSignals(int program, Task exit)
     public void PassOn(int signal)
     {
         Thread.Sleep(GroupDelay);
-        var hasIt = Received.TryGetValue(signal, out var time) && Stopwatch.GetElapsedTime(time) <= GroupWindow;
+        var hasIt =
+            Received.TryGetValue(signal, out var time) && Stopwatch.GetElapsedTime(time) <= GroupWindow;
         if (!hasIt && !exit.IsCompleted)
         {
             _ = ProgramSignals.Kill(program, signal);

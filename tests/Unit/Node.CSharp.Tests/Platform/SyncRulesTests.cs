@@ -12,6 +12,9 @@ public sealed partial class SyncRulesTests
     /// <summary>These only wrap a rename, so the rule applies to their callers.</summary>
     private static readonly string[] Wrappers = ["FileInUse.cs", "WindowsDeletion.cs"];
 
+    /// <summary>Its files end with their program, and the next start writes them again.</summary>
+    private static readonly string[] Temporary = ["FileDirectory.cs"];
+
     private static IEnumerable<(string Name, string Text)> Sources =>
         from project in Projects
         from path in Directory.EnumerateFiles(Path.Combine(DocsPage.Repository, project), "*.cs", SearchOption.AllDirectories)
@@ -28,7 +31,7 @@ public sealed partial class SyncRulesTests
     [Fact]
     public void Code_that_renames_also_syncs_a_directory() => Assert.Empty(
         from source in Sources
-        where !Wrappers.Contains(Path.GetFileName(source.Name))
+        where !Wrappers.Concat(Temporary).Contains(Path.GetFileName(source.Name))
         where Rename().IsMatch(source.Text) && !DirectorySync().IsMatch(source.Text)
         select source.Name);
 
