@@ -136,9 +136,13 @@ public sealed class ExecWatchTests(TwoStores servers) : IDisposable
         Assert.True(File.Exists($"{_root}/home/_cache.key"));
     }
 
+    /// <summary>A shell cannot trap a signal that it inherits as ignored, as below nohup.</summary>
     private void Start(string[] kvctl, params string[] flags) => _kvctl = Command.Begin(
-        kvctl[0], new Dictionary<string, string>(),
-        [.. kvctl[1..], $"--endpoints={_relay.Url}", "exec", .. flags, "--", "sh", "-c", Script, _root]);
+        "env", new Dictionary<string, string>(),
+        [
+            "--default-signal", .. kvctl, $"--endpoints={_relay.Url}", "exec", .. flags, "--",
+            "sh", "-c", Script, _root,
+        ]);
 
     private Task<CommandResult> PutAsync(params string[] pairs) => KvCtl.TryWithInputAsync(
         $"\n{string.Concat(pairs.Select(pair => $"put {pair}\n"))}\n\n", $"--endpoints={servers.KvUrl}",
