@@ -115,6 +115,11 @@ type StoreState internal (data: StoreData) =
         SnapshotMark(data.AppliedIndex, data.AppliedTerm, data.Configuration)
 
     member _.Revision: Revision = space.Revision
+
+    /// When a revision that has a row was written, in milliseconds since 1970; 0 if unknown.
+    member _.TimeOf(revision: Revision) : int64 =
+        RecordFinder(data.Records).Find(revision).Time
+
     /// The newest compacted revision; -1 if there was no compaction.
     member _.CompactRevision: Revision = space.CompactRevision
     member _.KeyCount: int64 = int64 space.Keys.Weight

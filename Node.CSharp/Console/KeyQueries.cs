@@ -423,6 +423,15 @@ internal sealed class KeyQueries(
 
     /// <summary>Serves <c>?revisions=5,7</c>. Returns the times of revisions in milliseconds since 1970, accurate to a second or
     /// two.</summary>
+    /// <summary>The samples are late by up to a second, so they only date revisions without a
+    /// record.</summary>
+    private long? TimeOf(long revision)
+    {
+        var state = store.State;
+        var recorded = revision <= state.Revision ? state.TimeOf(revision) : 0;
+        return recorded > 0 ? recorded : revisions.TimeOf(revision);
+    }
+
     private async Task ServeTimesAsync(HttpContext context)
     {
         if (await TextResponses.RefuseUnlessGetAsync(context))
@@ -432,7 +441,9 @@ internal sealed class KeyQueries(
 
         context.Response.Headers.CacheControl = "no-store";
         var times = context.Request.Query["revisions"].ToString().Split(',').Take(TimesMax).Select(text =>
-            long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var revision) ? revisions.TimeOf(revision) : null);
+            long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var revision)
+                ? TimeOf(revision)
+                : null);
         await TextResponses.JsonAsync(
             context.Response, JsonSerializer.Serialize(times.ToArray(), KeyQueriesJson.Default.NullableInt64Array));
     }

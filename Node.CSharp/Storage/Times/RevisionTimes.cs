@@ -146,6 +146,15 @@ internal sealed class RevisionTimes
         }
     }
 
+    /// <summary>Returns the revision of the first sample after a time; null if there is none yet.</summary>
+    public long? SampledAfter(long time)
+    {
+        lock (_lock)
+        {
+            return FirstAfter(time) is var after && after < _points.Count ? _points[after].Revision : null;
+        }
+    }
+
     public RevisionPoint[] ToArray()
     {
         lock (_lock)

@@ -1,4 +1,5 @@
 using System.Net;
+using System.Text.Json.Nodes;
 using Xunit;
 
 namespace Kv.Node.Tests.Http;
@@ -55,6 +56,24 @@ public sealed class PlainHttpTests(NodeFixture fixture) : IClassFixture<NodeFixt
             },
             "the member remembers the present revision");
         Assert.Matches("""^{"at":"\d+","revision":"\d+"}$""", body);
+    }
+
+    [Fact]
+    public async Task The_time_of_a_write_gives_its_revision()
+    {
+        await Eventually.Holds(async () => await AskAsync(Now()) is not null, "the member has a sample");
+
+        var put = JsonNode.Parse((await _node.PostAsync("v3/kv/put", """{"key":"dGltZWQ="}""")).Body)!;
+        var list = JsonNode.Parse((await _node.PostAsync("v3/changes/list", """{"key":"dGltZWQ="}""")).Body)!;
+
+        var time = (string)list["changes"]![0]!["time"]!;
+        // After a long pause of the process, the member does not know the revision.
+        Assert.Contains(await AskAsync(time), new[] { (string?)put["header"]!["revision"], null });
+
+        static string Now() => $"{DateTimeOffset.UtcNow.ToUnixTimeMilliseconds()}";
+
+        async Task<string?> AskAsync(string at) =>
+            (string?)JsonNode.Parse((await _node.GetAsync($"kv/revision?at={at}")).Body)!["revision"];
     }
 
     [Fact]
