@@ -102,6 +102,11 @@ internal sealed record ChangePreview(long Revision, IReadOnlyList<PlannedKey> Ke
     /// <summary>The first keys that exist and get another value.</summary>
     public IReadOnlyList<byte[]> Overwritten { get; init; } = [];
 
+    /// <summary>The first expiring keys that get a value without a lease.</summary>
+    public IReadOnlyList<byte[]> MadePermanent { get; init; } = [];
+
+    public int MadePermanentCount { get; init; }
+
     /// <summary>Why the change needs a confirmation, as with -Force; null if it needs none.</summary>
     public string? Surprise { get; init; }
 

@@ -16,6 +16,7 @@ internal sealed class ChangeRun : IDisposable
 {
     private const int ListedMax = 500;
     private const int OverwrittenMax = 3;
+    private const int PermanentMax = 10;
     private const int IdBytes = 16;
     private const int RevertedListedMax = 20;
     private const int RevertedCountedMax = 10_000;
@@ -53,6 +54,7 @@ internal sealed class ChangeRun : IDisposable
         var isSmall = all.Sum(one => (long)one.Key.Length + (one.After?.Value.Length ?? 0)) <= ShownBytesMax;
         var listed = all.OrderBy(one => one.After is null).ThenBy(one => one.Key, KeyBytes.Order);
         var changed = all.Where(one => one is { Before: not null, After: not null }).ToList();
+        var permanent = changed.FindAll(one => one.HadLease && one.After!.Lease == 0);
         return new(revision, [.. listed.Take(ListedMax).Select(one => Describe(one, isSmall))])
         {
             Added = all.Count(one => one.Before is null),
@@ -63,6 +65,8 @@ internal sealed class ChangeRun : IDisposable
             OwnKeys = change.OwnKeysLeftOut,
             SecretsLeftOut = change.SecretsLeftOut,
             Overwritten = [.. changed.Take(OverwrittenMax).Select(one => one.Key)],
+            MadePermanent = [.. permanent.Take(PermanentMax).Select(one => one.Key)],
+            MadePermanentCount = permanent.Count,
             Surprise = surprise,
             Reverted = _order.Action == ChangeAction.Restore
                 ? await FindRevertedAsync(change, revision, requests)
