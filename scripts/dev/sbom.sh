@@ -30,9 +30,13 @@ collect_manifests() {
   done
   # This project references all libraries of the module.
   cp PSModule/Formats/bin/Release/*/Kv.Formats.deps.json "$work"
-  # The console's chart library is a copy of an npm package, whose first line has the version.
-  sed -n '1s/.*(v\([0-9.]*\)).*/{"name": "uplot", "version": "\1", "license": "MIT"}/p' \
-    Node.CSharp/Console/Web/lib/uPlot.js >"$work/package.json"
+  # The console's libraries are copies of npm packages, whose first lines have their versions.
+  for library in uPlot:MIT preact:MIT htm:Apache-2.0; do
+    name=${library%:*}
+    mkdir "$work/$name"
+    sed -n '1s/.*(v\([0-9.]*\)).*/{"name": "'"${name,,}"'", "version": "\1", "license": "'"${library#*:}"'"}/p' \
+      "Node.CSharp/Console/Web/lib/$name.js" >"$work/$name/package.json"
+  done
 }
 
 scan() { # source, name, catalogers

@@ -43,7 +43,8 @@ public sealed class AdministrationTests(Team team) : IClassFixture<Team>
                 await Expect(page.Locator("table, dialog, .notices .bad")).ToHaveCountAsync(0);
 
                 await page.EvaluateAsync(
-                    "import('./dom.js').then(({ notify }) => [1, 2].forEach(() => notify('Failed.', true)))");
+                    "import('./components/notices.js')"
+                    + ".then(({ notify }) => [1, 2].forEach(() => notify('Failed.', 'bad')))");
                 await Expect(page.Locator(".notices .bad")).ToHaveCountAsync(1);
                 await page.PressButtonAsync("Sign out");
                 await Team.SignInAsync(page, "root");

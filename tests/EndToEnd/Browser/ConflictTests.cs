@@ -23,7 +23,7 @@ public sealed class ConflictTests(Store store) : IClassFixture<Store>
                 await page.Locator("#edit-key").FillAsync(name);
                 await Expect(page.GetByText("if there is no such key yet")).ToBeVisibleAsync();
                 await page.DialogButton("Save").ClickAsync();
-                await Expect(page.DialogButton("Overwrite their version")).ToBeVisibleAsync();
+                await Expect(page.DialogButton("Overwrite the existing key")).ToBeVisibleAsync();
             }
 
             Assert.Equal("1", await store.GetAsync("taken/1"));

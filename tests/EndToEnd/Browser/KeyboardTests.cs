@@ -31,7 +31,8 @@ public sealed class KeyboardTests(Store store) : IClassFixture<Store>
     public Task Search_gets_the_focus_even_if_the_previous_page_finishes_loading_first() => Chromium.VisitAsync("about:blank", async page =>
     {
         var (overview, keys) = (new TaskCompletionSource(), new TaskCompletionSource());
-        foreach (var (path, release) in new[] { ("**/console/api/cluster*", overview), ("**/pages/keys.js", keys) })
+        var delays = new[] { ("**/console/api/cluster?*", overview), ("**/pages/keys/page.js", keys) };
+        foreach (var (path, release) in delays)
         {
             await page.RouteAsync(path, async route =>
             {

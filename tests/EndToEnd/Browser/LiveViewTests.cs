@@ -125,14 +125,14 @@ public sealed class LiveViewTests(Store store) : IClassFixture<Store>
             var rows = await page.EvaluateAsync<string[]>(
                 """
                 async () => {
-                  const { makeTree } = await import('./keytree.js');
-                  const { call } = await import('./api.js');
-                  const tree = makeTree(() => {}, new AbortController().signal);
-                  const range = { start: 'twice/', end: 'twice0', cut: 6, separator: '/' };
-                  await tree.open({ ...range, revision: 0, search: '' });
+                  const { KeyTree } = await import('./pages/keys/tree-model.js');
+                  const { call } = await import('./api/calls.js');
+                  const scope = { prefix: 'twice/', separator: '/', revision: 0, search: '' };
+                  const tree = new KeyTree(scope, new AbortController().signal);
+                  await tree.read();
                   await call('/v3/kv/put', { key: btoa('twice/b') });
-                  await Promise.all([tree.refresh(), tree.refresh()]);
-                  return [...tree.element.querySelectorAll('.name')].map(name => name.textContent);
+                  await Promise.all([tree.read(), tree.read()]);
+                  return tree.rows.map(row => row.item.name);
                 }
                 """);
             Assert.Equal(["twice/a", "twice/b"], rows);

@@ -151,7 +151,7 @@ public sealed class TeamTests(Team team) : IClassFixture<Team>
     }
 
     [Fact]
-    public Task Watch_shows_each_change_once_and_in_order_and_continues_after_Back_and_a_new_sign_in() =>
+    public Task Watch_shows_each_change_once_and_in_order_and_continues_after_Back_until_a_sign_out() =>
         team.VisitAsync(
             "anna",
             2,
@@ -175,8 +175,8 @@ public sealed class TeamTests(Team team) : IClassFixture<Team>
                 await page.GetByRole(AriaRole.Button, new() { Name = "Sign out" }).ClickAsync();
                 await team.PutAsync("app/6", "");
                 await Team.SignInAsync(page, "anna");
-                await Expect(page.Column("Key"))
-                    .ToHaveTextAsync(["app/6", "web/5", .. Enumerable.Reverse(keys)]);
+                await Expect(page.GetByText("Waiting for changes")).ToBeVisibleAsync();
+                await Expect(page.Column("Key")).ToHaveCountAsync(0);
             },
             "status of 401");
 

@@ -70,7 +70,8 @@ public sealed class DocsTests
         using var node = JsonDocument.Parse(File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "kvnode.deps.json")));
         var libraries = node.RootElement.GetProperty("libraries").EnumerateObject()
             .Where(library => library.Value.GetProperty("type").GetString() == "package").Select(library => library.Name.Split('/')[0])
-            .Concat(Directory.GetFiles(Path.Combine(Repository, "Node.CSharp/Console/Web/lib"), "*.js").Select(Path.GetFileNameWithoutExtension))
+            .Concat(Directory.GetFiles(Path.Combine(Repository, "Node.CSharp/Console/Web/lib"), "*.js")
+                .Select(path => Path.GetFileName(path).Split('.')[0]))
             .Concat(References("PSModule.csproj")).Concat(References("Formats/Formats.csproj"))
             .Concat(References("Json.props"));
         var notices = File.ReadLines(Path.Combine(Repository, "THIRD-PARTY-NOTICES.txt")).Select(line => line.Split(' ')[0]).ToHashSet();

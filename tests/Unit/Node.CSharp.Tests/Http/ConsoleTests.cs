@@ -51,7 +51,7 @@ public sealed class ConsoleTests(NodeFixture fixture) : IClassFixture<NodeFixtur
         new DirectoryInfo(Path.Combine(DocsPage.Repository, "Node.CSharp/Console/Web"))
             .EnumerateFiles("*", SearchOption.AllDirectories).Sum(file => file.Length),
         1,
-        385_000);
+        490_000);
 
     [Theory]
     [InlineData("off", true)]

@@ -96,7 +96,7 @@ public sealed class WebAccessTests
     }
 
     [Theory]
-    [InlineData("console/api.js", HttpStatusCode.OK)]
+    [InlineData("console/api/calls.js", HttpStatusCode.OK)]
     [InlineData("console/api/settings", HttpStatusCode.Forbidden)]
     public async Task Only_the_scripts_of_the_console_load_for_another_origin(
         string path, HttpStatusCode status)
