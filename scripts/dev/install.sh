@@ -172,7 +172,7 @@ install_arm64() {
 }
 
 install_clients() {
-  local client more=()
+  local project more=()
   # These may come from other sources.
   { command -v node && command -v npm; } >/dev/null || more+=(nodejs npm)
   command -v javac >/dev/null || more+=(default-jdk-headless)
@@ -182,9 +182,9 @@ install_clients() {
   # Installing the package would start it on this machine.
   [ -e $keyring ] || packages debian-archive-keyring
   [ -x artifacts/haproxy/usr/sbin/haproxy ] || unpack artifacts/haproxy bookworm haproxy liblua5.3-0 libopentracing-c-wrapper0 libopentracing1
-  for client in tests/EndToEnd/Server.Tests/OtherClients/{NpmEtcd3,NodeEtcd}; do
-    [ "$client/node_modules/.package-lock.json" -nt "$client/package-lock.json" ] ||
-      npm ci --prefix "$client" --ignore-scripts --no-audit --no-fund --loglevel error
+  for project in tests/EndToEnd/Server.Tests/OtherClients/{NpmEtcd3,NodeEtcd} scripts/dev/console; do
+    [ "$project/node_modules/.package-lock.json" -nt "$project/package-lock.json" ] ||
+      npm ci --prefix "$project" --ignore-scripts --no-audit --no-fund --loglevel error
   done
 }
 

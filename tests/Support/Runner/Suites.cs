@@ -108,6 +108,7 @@ internal sealed class Suites(IReadOnlyList<Part> chosen)
         ("extended", Computing, Xunit("tests/Unit/Damage")),
         ("interop", Computing, new("workflows", ["artifacts/conda/bin/actionlint", .. Directory.GetFiles(".github/workflows")])),
         ("interop", Computing, new("shell-scripts", "scripts/dev/check-scripts.sh")),
+        ("interop", Computing, new("console-source", "scripts/dev/check-console.sh")),
 
         InProcess("standard extended", Background, "Unit/Core.FSharp.Tests"),
         ("extended", Background, Xunit("tests/Simulation/Node.Simulation")),
