@@ -146,7 +146,8 @@ public sealed class StatementTests(Store store) : IClassFixture<Store>
     [Fact]
     public async Task The_time_slider_and_the_column_for_priorities_keep_their_width()
     {
-        var revision = await store.PutWithTimeAsync("timed", "1");
+        await store.PutAsync("timed", "1");
+        var revision = await store.RevisionAsync();
         await store.PutAsync("timed", "2");
         await Chromium.VisitAsync(
             store.Page($"keys?revision={revision}"),

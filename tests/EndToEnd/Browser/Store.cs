@@ -49,28 +49,6 @@ public sealed class Store : IAsyncLifetime
         ["value"] = Convert.ToBase64String(value),
     });
 
-    /// <summary>Writes a key until the node knows the time of its revision, and returns that revision. The node samples once per second,
-    /// and has no time for the writes before a late sample.</summary>
-    internal async Task<string> PutWithTimeAsync(string key, string value)
-    {
-        using var http = new HttpClient();
-        var revision = "";
-        await Eventually.Holds(
-            async () =>
-            {
-                if (JsonNode.Parse(await http.GetStringAsync($"{Url}/console/api/times?revisions={revision}"))![0] is not null)
-                {
-                    return true;
-                }
-
-                var put = await CallAsync("/v3/kv/put", new() { ["key"] = JsonClient.Base64(key), ["value"] = JsonClient.Base64(value) });
-                revision = put["header"]!["revision"]!.ToString();
-                return false;
-            },
-            "a revision has a time");
-        return revision;
-    }
-
     /// <summary>The current value of a key; null if it does not exist.</summary>
     internal async Task<byte[]?> GetAsync(byte[] key)
     {

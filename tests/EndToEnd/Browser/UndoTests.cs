@@ -68,7 +68,7 @@ public sealed class UndoTests(Team team) : IClassFixture<Team>
 
                 await ReviewUndoAsync(page, first);
                 await Expect(page.Locator("dialog .fault")).ToContainTextAsync(
-                    "have changed in the meantime. An undo would overwrite that later change.");
+                    "'app/one/b' has changed in the meantime. An undo would overwrite that later change.");
                 await Expect(page.DialogButton("Undo")).ToBeDisabledAsync();
             },
             "status of 400",
