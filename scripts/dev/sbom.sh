@@ -31,12 +31,15 @@ collect_manifests() {
   # This project references all libraries of the module.
   cp PSModule/Formats/bin/Release/*/Kv.Formats.deps.json "$work"
   # The console's libraries are copies of npm packages, whose first lines have their versions.
-  for library in uPlot:MIT preact:MIT htm:Apache-2.0; do
-    name=${library%:*}
-    mkdir "$work/$name"
-    sed -n '1s/.*(v\([0-9.]*\)).*/{"name": "'"${name,,}"'", "version": "\1", "license": "'"${library#*:}"'"}/p' \
-      "Node.CSharp/Console/Web/lib/$name.js" >"$work/$name/package.json"
-  done
+  describe_copy uPlot.js uplot MIT
+  describe_copy preact.js preact MIT
+  describe_copy htm.js htm Apache-2.0
+}
+
+describe_copy() { # file, package, license
+  mkdir "$work/$2"
+  sed -n '1s/.*(v\([0-9.]*\)).*/{"name": "'"$2"'", "version": "\1", "license": "'"$3"'"}/p' \
+    "Node.CSharp/Console/Web/lib/$1" >"$work/$2/package.json"
 }
 
 scan() { # source, name, catalogers
