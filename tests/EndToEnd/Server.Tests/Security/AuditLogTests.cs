@@ -178,6 +178,8 @@ public sealed class AuditLogTests : IDisposable
             await Eventually.Holds(() => Task.FromResult(Files().Length == Math.Min(round + 1, 2)), "the file was put aside");
         }
 
+        // The node may still be removing the oldest file.
+        cluster.Nodes[0].Kill();
         Assert.All(Files(), file => Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, System.IO.File.GetUnixFileMode(file)));
 
         string[] Files() =>
