@@ -16,7 +16,8 @@ export const dialogs = new Store({ open: /** @type {OpenDialog[]} */ ([]) });
 
 const Current = createContext(/** @type {OpenDialog | null} */ (null));
 
-visit.subscribe(closeDialogs);
+// The first visit starts when the settings arrive, and the user may have opened the list of shortcuts before.
+visit.subscribe(() => visit.state.number > 1 && closeDialogs());
 
 /**
  * Opens a component that shows a Dialog. Resolves to the result with which it closes; null if the user cancels.
